@@ -19,10 +19,9 @@ COPY --from=manifests /app ./
 FROM packages AS build
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-RUN npx tsc -b services/* && npm run build -w ui
 # Node, gateway and command are one bundle each, which takes less memory. `starling node` runs the bundle under its own
 # name, and the entry points run it as main.js.
-RUN rm -r services/node/dist services/gateway/dist services/cli/dist && node services/cli/bundle.mjs node gateway cli && \
+RUN npm run build && \
     for service in node gateway; do cp services/$service/dist/bundle.js services/$service/dist/main.js; done
 # COPY keeps the modes of the checkout, which only its owner may be able to read. So the images take all files from this stage.
 # The build keeps these modes too where it copies a file into a folder `dist`, such as the loader of the bundles.
@@ -48,11 +47,9 @@ WORKDIR /app
 COPY --from=build /app/package.json ./
 # The command `starling`, so that `kubectl exec` into any pod answers.
 COPY --from=build /app/services/cli/package.json services/cli/
-COPY --from=build /app/services/cli/setup.mjs services/cli/
 COPY --from=build /app/services/cli/bin services/cli/bin
 COPY --from=build /app/services/cli/packaging/starling-in-image /usr/local/bin/starling
 COPY --from=build /app/services/cli/dist services/cli/dist
-COPY --from=build /app/services/runtime/dist/open-files.js services/runtime/dist/
 
 FROM runtime AS node
 COPY --from=node-packages /app/node_modules node_modules

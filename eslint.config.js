@@ -79,7 +79,7 @@ export default tseslint.config(
     plugins: { 'import-x': importX },
     settings: {
       'import-x/resolver-next': [
-        createTypeScriptImportResolver({ conditionNames: ['source', 'import', 'default'], project: [] }),
+        createTypeScriptImportResolver({ conditionNames: ['import', 'default'], project: [] }),
       ],
     },
     rules: {
@@ -192,7 +192,7 @@ export default tseslint.config(
               ? []
               : [
                   {
-                    regex: `^\\.\\.?/(${above.join('|')})(/|\\.js$)`,
+                    regex: `^\\.\\.?/(${above.join('|')})(/|\\.ts$)`,
                     message: 'Imports inside the core point down only.',
                   },
                 ]),
@@ -287,7 +287,7 @@ export default tseslint.config(
         {
           patterns: [
             {
-              regex: '^node:|^@starling/(runtime|http)|/node\\.js$',
+              regex: '^node:|^@starling/(runtime|http)|/node\\.ts$',
               message: 'Records and findings are pure: they also run in the browser.',
             },
           ],

@@ -1,118 +1,132 @@
-import { defineConfig } from 'vitest/config';
-import { compiledFile, importCompiled } from './test/support/compiled.js';
+/** A project says how its tests run, and test/stages.ts says when. A file belongs to the first project that includes it. */
+import { defaultExclude, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { testPath } from './test/support/installed.mjs';
-import { NamedFilesFirst } from './test/support/sequencer.js';
+
+type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
 process.env['PATH'] = testPath;
 // Commands in tests must never ask the gateway that the developer has saved with `starling connect`.
 process.env['XDG_CONFIG_HOME'] = `${import.meta.dirname}/test-results/config`;
 // A missing fixture must fail here as it does in CI. `vitest run --update` writes the fixture.
 process.env['UPDATE_SNAPSHOT'] ??= 'none';
+// With this cache, Node.js strips the types of a file only after the file has changed.
+process.env['NODE_COMPILE_CACHE'] ??= `${import.meta.dirname}/node_modules/.cache/node`;
 
-interface ProjectOptions {
-  readonly timeoutMs: number;
-  /** Whether the tests import the sources. Other tests import the compiled code, which is faster but cannot be mocked. */
-  readonly sources?: boolean;
-  /** Whether each file gets a new process, which has to load all modules again. Tests that measure their own memory need one. */
-  readonly isolated?: boolean;
-  /** Whether the tests use fast-check. */
-  readonly properties?: boolean;
-  /** Whether the tests start the program of the node. */
-  readonly nodes?: boolean;
-  /** Whether the tests only compute. A large young generation spares them most collections of garbage. */
-  readonly computing?: boolean;
-  /** Whether the tests need builds of the releases. */
-  readonly release?: boolean;
-}
+const timeout = (minutes: number): Options => ({ testTimeout: minutes * 60_000, hookTimeout: minutes * 60_000 });
 
-/** Returns the project for one kind of test. A project says how its tests run, and test/stages.mjs says when they run. */
-function project(name: string, include: string[], options: ProjectOptions) {
-  const { timeoutMs, sources = false, isolated = false, properties = false, nodes = false, release = false } = options;
-  const conditions = sources ? ['source', 'module', 'node', 'default'] : ['node', 'default'];
-  return {
-    resolve: { conditions },
-    ssr: { resolve: { conditions } },
-    plugins: sources ? [] : [importCompiled],
-    test: {
-      name,
-      include,
-      environment: 'node',
-      testTimeout: timeoutMs,
-      hookTimeout: timeoutMs,
-      // The concurrent tests on a cluster mostly wait.
-      maxConcurrency: name === 'kubernetes' ? 16 : 5,
-      // Vitest's default of one second is too short for a busy machine.
-      expect: { poll: { timeout: 30_000 } },
-      // A failure among real nodes may not repeat, so its summary line shows the values instead of "Array(4)".
-      ...(nodes ? { chaiConfig: { truncateThreshold: 400 } } : {}),
-      setupFiles: ['test/support/cpu-time.ts', ...(properties ? ['test/support/fast-check.ts'] : [])],
-      globalSetup: [
-        ...(sources ? [] : ['test/support/compiled.ts']),
-        ...(nodes ? ['test/support/node-bundle.ts'] : []),
-        ...(release ? ['test/processes/compatibility/released-build.ts'] : []),
-      ],
-      server: { deps: { external: sources ? [] : [compiledFile] } },
-      isolate: isolated,
-      execArgv: options.computing === true ? ['--max-semi-space-size=64'] : [],
-    },
-  };
-}
+/** These tests only compute. A large young generation spares them most garbage collections. */
+const virtual: Options = { execArgv: ['--max-semi-space-size=64'], setupFiles: ['test/support/fast-check.ts'] };
+const processes: Options = {
+  globalSetup: ['test/support/build.ts'],
+  // A failure among real nodes may not repeat, so its summary line shows the values instead of "Array(4)".
+  chaiConfig: { truncateThreshold: 400 },
+};
+const withRelease: Options = {
+  ...processes,
+  globalSetup: ['test/support/build.ts', 'test/processes/compatibility/released-build.ts'],
+};
+/** The timeout is long so that the deadline of a step expires first, with an error that names the step. */
+const hosts: Options = { ...processes, ...timeout(30), isolate: true };
+const browser: Options = { ...processes, isolate: true };
+const packages: Options = { ...processes, ...timeout(5) };
+/** The concurrent tests on a cluster mostly wait. */
+const cluster: Options = { ...processes, ...timeout(15), isolate: true, maxConcurrency: 16 };
 
-const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true };
-/** This file uses `vi.mock`, which needs the sources. So do the tables of the documents. */
-const mockingTest = 'services/node/src/compose.test.ts';
-/** These files run the code of the last release, which must first be installed and bundled. */
-const releasedPrograms =
-  'test/processes/compatibility/@(channels.long|events|library|mixed-network|policy|records|senders|stored-data).test.ts';
+const integration = 'test/processes/integration';
+const kubernetes = 'test/hosts/kubernetes';
+
+const projects = {
+  // These two files write fixtures, and no stage runs them.
+  fixture: { ...withRelease, ...timeout(10), include: ['test/processes/compatibility/write-fixture.ts'] },
+  recording: { ...hosts, include: ['test/hosts/compose/write-recording.ts'] },
+
+  smoke: { ...processes, globalSetup: ['test/support/build-node.ts'], include: [`${integration}/quic-gossip.test.ts`] },
+  mocking: { experimental: { viteModuleRunner: true }, include: ['services/node/src/compose.test.ts'] },
+  'slow-unit': {
+    ...virtual,
+    ...timeout(4),
+    include: [
+      '{services/*/src,ui/src,test/documents}/**/*.{slow,system}.test.ts',
+      'services/{cli/src/hosts,gossip/src/admission,monitor/src/watchers,{node,telemetry}/src/kubernetes}/**/*.test.ts',
+      'test/protocol/{property,vectors,fuzz}/**/*.test.ts',
+    ],
+  },
+  unit: {
+    ...virtual,
+    include: [
+      '{services/*/src,ui/src,scripts}/**/*.test.ts',
+      'test/{.,documents,support,hosts/field,fleet/numbers}/*.test.ts',
+      'test/fleet/jobs.test.ts',
+    ],
+  },
+  chart: { ...timeout(7), include: ['test/documents/chart/*.test.ts'] },
+  'long-stories': {
+    ...virtual,
+    ...timeout(40),
+    include: [
+      'test/{fleet,protocol}/**/*.long.test.ts',
+      'test/fleet/week/*.test.ts',
+      'test/protocol/simulation/constant-cost.test.ts',
+    ],
+  },
+  fleet: { ...virtual, ...timeout(40), include: ['test/{fleet,protocol}/**/*.test.ts'] },
+
+  machine: { include: ['test/processes/machine/*.test.ts'] },
+  conformance: { isolate: true, include: ['test/processes/conformance/*.test.ts'] },
+  'long-processes': { ...withRelease, ...timeout(10), include: ['test/{bench,processes/[ci]*}/*.long.test.ts'] },
+  outages: {
+    ...hosts,
+    include: [
+      'test/hosts/incidents/{shop,disk}.test.ts',
+      'test/hosts/compose/readme.test.ts',
+      `${integration}/{partition,history,changes,alertmanager,mail,expired-certificate,on-call,sources}.test.ts`,
+    ],
+  },
+  demo: { ...packages, include: ['test/processes/package/{readme,install,components}.test.ts'] },
+  macos: { ...packages, include: ['test/processes/package/macos.test.ts'] },
+  packages: { ...packages, include: ['test/processes/package/*.test.ts', `${integration}/arm64.test.ts`] },
+  integration: {
+    ...processes,
+    ...timeout(4),
+    include: [
+      `${integration}/*.test.ts`,
+      'test/bench/*.test.ts',
+      'test/processes/compatibility/{samples,surface}.test.ts',
+    ],
+  },
+  compatibility: { ...withRelease, ...timeout(4), include: ['test/processes/compatibility/*.test.ts'] },
+  'long-browser': { ...browser, include: ['test/processes/ui/*.long.test.ts'] },
+  browser: { ...browser, include: ['test/processes/ui/*.test.ts'] },
+  incidents: { ...hosts, include: ['test/hosts/incidents/**/*.test.ts'] },
+  lives: { ...hosts, include: ['test/hosts/lives/*.test.ts'] },
+  compose: { ...hosts, include: ['test/hosts/compose/*.test.ts'] },
+
+  cluster: {
+    ...cluster,
+    include: [`${kubernetes}/{variants,certificates,upgrade,absence,readme,renewal,admission}.test.ts`],
+  },
+  'long-cluster': { ...cluster, include: [`${kubernetes}/*.test.ts`] },
+} satisfies Record<string, Options>;
+
+export type ProjectName = keyof typeof projects;
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: NamedFilesFirst },
-    projects: [
-      project(
-        'unit',
-        [
-          'services/*/src/**/*.test.ts',
-          'ui/src/**/*.test.ts',
-          'test/{hosts/field,support}/**/*.test.ts',
-          `!${mockingTest}`,
-        ],
-        { timeoutMs: 180_000, properties: true },
-      ),
-      project('documents', ['test/documents/*.test.ts', mockingTest], {
-        timeoutMs: 180_000,
-        sources: true,
-        properties: true,
-      }),
-      project('property', ['test/protocol/{property,vectors,fuzz}/**/*.test.ts'], {
-        timeoutMs: 240_000,
-        properties: true,
-      }),
-      // The stage `fleet` has only this project. Another would need new workers, whose start can time out at a low priority.
-      project('fleet', ['test/fleet/**/*.test.ts', 'test/protocol/{simulation,scenarios}/**/*.test.ts'], {
-        timeoutMs: 2_400_000,
-        computing: true,
-      }),
-      project('conformance', ['test/processes/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
-      project('integration', ['test/processes/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),
-      project('ui', ['test/processes/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
-      project('compatibility', ['test/processes/compatibility/*.test.ts', `!${releasedPrograms}`], compatibility),
-      project('releases', [releasedPrograms], { ...compatibility, release: true }),
-      project('fixture', ['test/processes/compatibility/write-fixture.ts'], {
-        timeoutMs: 600_000,
-        sources: true,
-        release: true,
-      }),
-      // The timeout is long so that the deadline of a step expires first, with an error that names the step.
-      project('incidents', ['test/hosts/incidents/**/*.test.ts'], { timeoutMs: 600_000, isolated: true, nodes: true }),
-      project('lives', ['test/hosts/lives/**/*.test.ts'], { ...compatibility, timeoutMs: 900_000, isolated: true }),
-      project('compose', ['test/hosts/compose/**/*.test.ts'], { timeoutMs: 1_800_000, isolated: true, nodes: true }),
-      project('recording', ['test/hosts/compose/write-recording.ts'], { timeoutMs: 1_800_000, nodes: true }),
-      project('bench', ['test/bench/*.test.ts'], { timeoutMs: 600_000, nodes: true }),
-      project('machine', ['test/processes/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
-      project('chart', ['test/documents/chart/**/*.test.ts'], { timeoutMs: 400_000 }),
-      project('package', ['test/processes/package/**/*.test.ts'], { timeoutMs: 300_000 }),
-      project('kubernetes', ['test/hosts/kubernetes/**/*.test.ts'], { timeoutMs: 900_000, isolated: true }),
-    ],
+    ...timeout(3),
+    // Node.js runs the sources itself. Vite would turn each use of an import into a call, which halves the fleet's speed.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    // A new process for each file would load all modules again.
+    isolate: false,
+    // Vitest's default of one second is too short for a busy machine.
+    expect: { poll: { timeout: 30_000 } },
+    setupFiles: ['test/support/cpu-time.ts'],
+    projects: Object.entries(projects).map(([name, options], index, all) => ({
+      extends: true,
+      test: {
+        ...options,
+        name,
+        exclude: [...defaultExclude, ...all.slice(0, index).flatMap(([, { include }]) => include)],
+      },
+    })),
   },
 });

@@ -1,12 +1,8 @@
-import { fileURLToPath } from 'node:url';
 import vue from '@vitejs/plugin-vue';
 import { defineConfig, type Plugin } from 'vite';
 
 /** The gateway that `npm run dev` uses. */
 const gateway = 'http://127.0.0.1:8080';
-
-const source = (path: string, name = 'index') =>
-  fileURLToPath(new URL(`../services/${path}/${name}.ts`, import.meta.url));
 
 /** The web UI only validates answers with the API's schemas, so their descriptions would be a needless download. */
 const withoutSchemaDescriptions: Plugin = {
@@ -34,15 +30,6 @@ export default defineConfig({
   plugins: [vue(), withoutSchemaDescriptions, withoutEndsOfFindings],
   // Relative, because a proxy may serve the page under a path prefix that the gateway does not know.
   base: './',
-  // Not by the export condition `source`: other packages have it too, for files that cannot be compiled here.
-  resolve: {
-    alias: {
-      '@starling/contract': source('contract/src'),
-      '@starling/gossip/format': source('gossip/src/format'),
-      '@starling/runtime/basics': source('runtime/src/basics'),
-      '@starling/verification': source('verification/src'),
-    },
-  },
   build: {
     license: { fileName: 'bundle-licenses.md' },
     // Inlined assets would need `data:` in the content security policy.

@@ -32,9 +32,7 @@ jobs:
           # The nightly run lets the random tests try all of their cases.
           THOROUGH: ${{ github.event_name == 'schedule' && '1' || '0' }}
         # The next job runs the stage that needs a cluster.
-        run: |
-          mapfile -t stages < <(node test/support/stage-plan.mjs | awk '$3 != "cluster" { print $1 }')
-          sudo env CI=true "PATH=$PATH" "STARLING_TEST_THOROUGH=$THOROUGH" .ci/run "${stages[@]}"
+        run: sudo env CI=true "PATH=$PATH" "STARLING_TEST_THOROUGH=$THOROUGH" .ci/run --without-cluster
 
   # This job fails if a test is skipped, so a release cannot skip the tests on a cluster.
   cluster:

@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|restart-blocked|gateway-certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|no-longer-watched|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|service-ended|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|certificate-untrusted|own-certificate-expired|certificates-not-renewed|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|over-budget|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|too-few-senders|receiver-lost|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-changed|check-unseen|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|site-blocked|sites-broken-from-start|route-broken|controller-unreachable|uplink-down|probers-failing|requests-failing|requests-rejected|requests-slow|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|policy-invalid|policy-lapsed|policy-edit-lost|setting-lapsed|policy-doubtful|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start|service-waiting|service-errors|service-crowded|service-frozen|container-down|container-unhealthy"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"check-down|check-changed|check-unseen|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|site-blocked|sites-broken-from-start|route-broken|controller-unreachable|uplink-down|probers-failing|cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|restart-blocked|gateway-certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|no-longer-watched|dependency-unreachable|service-ended|container-down|container-unhealthy|service-waiting|service-errors|service-crowded|service-frozen|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|missing|shut-down|certificate-expired|certificate-untrusted|own-certificate-expired|certificates-not-renewed|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|over-budget|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|too-few-senders|receiver-lost|policy-invalid|policy-lapsed|policy-edit-lost|setting-lapsed|policy-doubtful|requests-failing|requests-rejected|requests-slow|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -168,6 +168,202 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reaches no node"
           description: Neither the designated node nor those that open pages show respond, so the pages have no new data. The log of the instance has the reason.
+      - alert: StarlingCheckDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding names the phase that failed. `starling checks <name>` shows the result from each machine.
+      - alert: StarlingCheckChanged
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-changed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If you have meant the change, do nothing, or remove the route that is left behind. Otherwise treat the finding as an outage.
+      - alert: StarlingCheckUnseen
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unseen"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Visit the site. If it works, admit Starling's pods to the backend. Or add a check of the public address with `starling check add`, and annotate the route with `starling.entrance=off`.
+      - alert: StarlingCheckUnreliable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for one broken replica behind a load balancer, or for overload. `unreliable` in the check sets another limit.
+      - alert: StarlingCheckSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.
+      - alert: StarlingCheckPartial
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-partial"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a firewall, a route or a DNS server that differs for the named machine or zone.
+      - alert: StarlingCheckUnknown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unknown"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.
+      - alert: StarlingCheckCertificateExpiring
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-certificate-expiring"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Renew the certificate, and make the server load the new certificate.
+      - alert: StarlingSiteBlocked
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="site-blocked"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the firewall of the machine and of its provider. If you have closed the port on purpose, admit the named machines, or mute the finding.
+      - alert: StarlingSitesBrokenFromStart
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="sites-broken-from-start"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Repair or remove the sites. A site that has never worked sends no further message.
+      - alert: StarlingRouteBroken
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-broken"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Compare the backend of the object with `kubectl get service`.
+      - alert: StarlingControllerUnreachable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="controller-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the pods and the endpoints of that Service.
+      - alert: StarlingUplinkDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="uplink-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the router, the firewall and the provider of the probing machines.
+      - alert: StarlingProbersFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="probers-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the DNS, the routes and the firewall of these nodes. If they are isolated on purpose, set `STARLING_CHECKS=false` on them.
       - alert: StarlingClusterDns
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -420,6 +616,566 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: "`starling rules --from <node> --all` lists every condition."
+      - alert: StarlingMemoryLimit
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-limit"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise the memory limit of the workload, or find out why the workload grows.
+      - alert: StarlingUnitFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
+      - alert: StarlingUnitThrottled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise or remove `CPUQuota`, unless the unit is meant to run slowly.
+      - alert: StarlingUnitFailedMinor
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed-minor"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.
+      - alert: StarlingContainerCrashLoop
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-crash-loop"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `kubectl logs --previous` of the container.
+      - alert: StarlingContainerThrottled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise or remove the CPU limit, unless the pod is meant to run slowly.
+      - alert: StarlingPodEvicted
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="pod-evicted"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource."
+      - alert: StarlingNoLongerWatched
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="no-longer-watched"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`starling doctor` lists each loss with its remedy."
+      - alert: StarlingDependencyUnreachable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dependency-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If other clients still reach the port, check the firewalls and routes of the named machines. If the server is gone on purpose, change or stop the client. The log of a client names an outside server.
+      - alert: StarlingServiceEnded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-ended"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start the service again with `systemctl start <unit>`.
+      - alert: StarlingContainerDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `docker logs` of the container. Start the container again, or remove it.
+      - alert: StarlingContainerUnhealthy
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-unhealthy"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`docker inspect` shows the last results of the health check under `State.Health`."
+      - alert: StarlingServiceWaiting
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-waiting"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Ask the service what it is working on: look for a lock, a slow query, or a pool of threads or connections that is used up."
+      - alert: StarlingServiceErrors
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-errors"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the log of the service from the start of the incident. The quoted line is masked and shortened.
+      - alert: StarlingServiceCrowded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-crowded"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Ask the service for its limit of connections and for its clients, and stop the client that holds them.
+      - alert: StarlingServiceFrozen
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-frozen"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Continue the service with `systemctl kill -s CONT <unit>` or `systemctl thaw <unit>`, or restart it.
+      - alert: StarlingPortClosed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-closed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
+      - alert: StarlingPortGone
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-gone"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
+      - alert: StarlingPortStalled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-stalled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.
+      - alert: StarlingUnitRestarting
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-restarting"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `journalctl -u <unit>` to find out why the service ends. With `RestartSec=0`, a worker with runs below 20 s looks the same; exclude its unit with `except`.
+      - alert: StarlingUnitCycling
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-cycling"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
+      - alert: StarlingMountMissing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-missing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
+      - alert: StarlingMountGone
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-gone"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.
+      - alert: StarlingMountFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
+      - alert: StarlingRouteMissing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-missing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.
+      - alert: StarlingDnsFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
+      - alert: StarlingDnsUnreliable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for packet loss on the way to the name servers, and for a rate limit or overload there.
+      - alert: StarlingDnsSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether the first name server in /etc/resolv.conf is dead or overloaded.
+      - alert: StarlingDnsPublicNames
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-public-names"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the forwarders of the name servers, and their access to the internet.
+      - alert: StarlingLinkSlowed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="link-slowed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
+      - alert: StarlingJobFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-failed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the output of the job, and run the job again. `starling job <name> --retire` removes a job for good.
+      - alert: StarlingJobOverdue
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-overdue"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find out whether the job hangs, or its cron entry or timer no longer runs. `starling job <name> --retire` removes a job for good.
+      - alert: StarlingJobMisconfigured
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-misconfigured"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the cron entry or timer. The standard error of a run explains the mistake.
+      - alert: StarlingJobInterrupted
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-interrupted"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find out what killed the run, and run the job again. The finding resolves when a later run ends.
+      - alert: StarlingJobHanging
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-hanging"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find out what the run waits for, or raise `--max-duration`. Starling never stops a run.
+      - alert: StarlingMachineNotReady
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-not-ready"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.
+      - alert: StarlingMachineCondition
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-condition"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`kubectl describe node <machine>` shows the message of the condition."
+      - alert: StarlingKubeletDisk
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.
+      - alert: StarlingKubeletDiskFull
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.
+      - alert: StarlingMachineWithoutNode
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-without-node"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding gives the reason. `kubectl describe pod` shows why the Starling pod of the machine does not start.
       - alert: StarlingFilesystemFilling
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -617,412 +1373,6 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Check the fans, the air flow and the temperature of the room.
-      - alert: StarlingNoLongerWatched
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="no-longer-watched"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "`starling doctor` lists each loss with its remedy."
-      - alert: StarlingMemoryLimit
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-limit"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Raise the memory limit of the workload, or find out why the workload grows.
-      - alert: StarlingUnitFailed
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
-      - alert: StarlingUnitThrottled
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-throttled"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Raise or remove `CPUQuota`, unless the unit is meant to run slowly.
-      - alert: StarlingUnitFailedMinor
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed-minor"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.
-      - alert: StarlingContainerCrashLoop
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-crash-loop"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `kubectl logs --previous` of the container.
-      - alert: StarlingContainerThrottled
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-throttled"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Raise or remove the CPU limit, unless the pod is meant to run slowly.
-      - alert: StarlingPodEvicted
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="pod-evicted"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource."
-      - alert: StarlingPortClosed
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-closed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
-      - alert: StarlingPortGone
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-gone"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
-      - alert: StarlingPortStalled
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-stalled"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.
-      - alert: StarlingUnitRestarting
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-restarting"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `journalctl -u <unit>` to find out why the service ends. With `RestartSec=0`, a worker with runs below 20 s looks the same; exclude its unit with `except`.
-      - alert: StarlingUnitCycling
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-cycling"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
-      - alert: StarlingMountMissing
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-missing"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
-      - alert: StarlingMountGone
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-gone"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.
-      - alert: StarlingMountFailing
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-failing"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
-      - alert: StarlingRouteMissing
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-missing"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.
-      - alert: StarlingDnsFailing
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-failing"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
-      - alert: StarlingDnsUnreliable
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-unreliable"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for packet loss on the way to the name servers, and for a rate limit or overload there.
-      - alert: StarlingDnsSlow
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-slow"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check whether the first name server in /etc/resolv.conf is dead or overloaded.
-      - alert: StarlingDnsPublicNames
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-public-names"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check the forwarders of the name servers, and their access to the internet.
-      - alert: StarlingLinkSlowed
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="link-slowed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
-      - alert: StarlingDependencyUnreachable
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="dependency-unreachable"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: If other clients still reach the port, check the firewalls and routes of the named machines. If the server is gone on purpose, change or stop the client. The log of a client names an outside server.
-      - alert: StarlingServiceEnded
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-ended"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Start the service again with `systemctl start <unit>`.
-      - alert: StarlingMachineNotReady
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-not-ready"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.
-      - alert: StarlingMachineCondition
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-condition"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "`kubectl describe node <machine>` shows the message of the condition."
-      - alert: StarlingKubeletDisk
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.
-      - alert: StarlingKubeletDiskFull
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk-full"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.
-      - alert: StarlingMachineWithoutNode
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-without-node"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: The finding gives the reason. `kubectl describe pod` shows why the Starling pod of the machine does not start.
       - alert: StarlingShutDown
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -1415,6 +1765,118 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Add the address to `STARLING_NOTIFY` on a running machine. If the receiver is no longer needed, run `starling mute --rule receiver-lost:NAME`.
+      - alert: StarlingPolicyInvalid
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-invalid"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
+      - alert: StarlingPolicyLapsed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-lapsed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Save the text with `starling policy`, read it, and sign it with `starling apply`. If the key was stolen, apply your own copy instead.
+      - alert: StarlingPolicyEditLost
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-edit-lost"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Repeat the lost edit. `starling policy --lost --from NAME` prints the lost text from a machine that the finding names.
+      - alert: StarlingSettingLapsed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="setting-lapsed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If you still need the setting, repeat `starling revoke`, `starling seeds` or `starling page`. A revocation is needless once its root is no longer trusted. If the list of silences is full, use one silence for a label instead of many for machines. For a lost rule, correct its `on`, or the labels and the rules file of the host.
+      - alert: StarlingPolicyDoubtful
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-doubtful"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the item that the finding names. `starling apply <file> --dry-run` lists all doubts.
+      - alert: StarlingRequestsFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
+      - alert: StarlingRequestsRejected
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-rejected"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Look for these statuses in the router's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
+      - alert: StarlingRequestsSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the load of the application, and at what it waits for.
       - alert: StarlingRunningOut
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -1611,384 +2073,6 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: To let the machine return, run `starling leave` on it and join with a new invitation.
-      - alert: StarlingCheckDown
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-down"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: The finding names the phase that failed. `starling checks <name>` shows the result from each machine.
-      - alert: StarlingCheckChanged
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-changed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: If you have meant the change, do nothing, or remove the route that is left behind. Otherwise treat the finding as an outage.
-      - alert: StarlingCheckUnseen
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unseen"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Visit the site. If it works, admit Starling's pods to the backend. Or add a check of the public address with `starling check add`, and annotate the route with `starling.entrance=off`.
-      - alert: StarlingCheckUnreliable
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unreliable"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for one broken replica behind a load balancer, or for overload. `unreliable` in the check sets another limit.
-      - alert: StarlingCheckSlow
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-slow"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.
-      - alert: StarlingCheckPartial
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-partial"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for a firewall, a route or a DNS server that differs for the named machine or zone.
-      - alert: StarlingCheckUnknown
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unknown"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.
-      - alert: StarlingCheckCertificateExpiring
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-certificate-expiring"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Renew the certificate, and make the server load the new certificate.
-      - alert: StarlingSiteBlocked
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="site-blocked"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look at the firewall of the machine and of its provider. If you have closed the port on purpose, admit the named machines, or mute the finding.
-      - alert: StarlingSitesBrokenFromStart
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="sites-broken-from-start"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Repair or remove the sites. A site that has never worked sends no further message.
-      - alert: StarlingRouteBroken
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-broken"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Compare the backend of the object with `kubectl get service`.
-      - alert: StarlingControllerUnreachable
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="controller-unreachable"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look at the pods and the endpoints of that Service.
-      - alert: StarlingUplinkDown
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="uplink-down"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look at the router, the firewall and the provider of the probing machines.
-      - alert: StarlingProbersFailing
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="probers-failing"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look at the DNS, the routes and the firewall of these nodes. If they are isolated on purpose, set `STARLING_CHECKS=false` on them.
-      - alert: StarlingRequestsFailing
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-failing"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
-      - alert: StarlingRequestsRejected
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-rejected"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "Look for these statuses in the router's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
-      - alert: StarlingRequestsSlow
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-slow"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look at the load of the application, and at what it waits for.
-      - alert: StarlingJobFailed
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-failed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read the output of the job, and run the job again. `starling job <name> --retire` removes a job for good.
-      - alert: StarlingJobOverdue
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-overdue"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Find out whether the job hangs, or its cron entry or timer no longer runs. `starling job <name> --retire` removes a job for good.
-      - alert: StarlingJobMisconfigured
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-misconfigured"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Correct the cron entry or timer. The standard error of a run explains the mistake.
-      - alert: StarlingJobInterrupted
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-interrupted"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Find out what killed the run, and run the job again. The finding resolves when a later run ends.
-      - alert: StarlingJobHanging
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-hanging"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Find out what the run waits for, or raise `--max-duration`. Starling never stops a run.
-      - alert: StarlingPolicyInvalid
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-invalid"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
-      - alert: StarlingPolicyLapsed
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-lapsed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Save the text with `starling policy`, read it, and sign it with `starling apply`. If the key was stolen, apply your own copy instead.
-      - alert: StarlingPolicyEditLost
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-edit-lost"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Repeat the lost edit. `starling policy --lost --from NAME` prints the lost text from a machine that the finding names.
-      - alert: StarlingSettingLapsed
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="setting-lapsed"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: If you still need the setting, repeat `starling revoke`, `starling seeds` or `starling page`. A revocation is needless once its root is no longer trusted. If the list of silences is full, use one silence for a label instead of many for machines. For a lost rule, correct its `on`, or the labels and the rules file of the host.
-      - alert: StarlingPolicyDoubtful
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-doubtful"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Correct the item that the finding names. `starling apply <file> --dry-run` lists all doubts.
       - alert: StarlingMuteAdded
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -2115,87 +2199,3 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: "`kubectl get events --all-namespaces --field-selector type=Warning` has the details. Cordon a machine that cannot start pods."
-      - alert: StarlingServiceWaiting
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-waiting"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "Ask the service what it is working on: look for a lock, a slow query, or a pool of threads or connections that is used up."
-      - alert: StarlingServiceErrors
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-errors"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read the log of the service from the start of the incident. The quoted line is masked and shortened.
-      - alert: StarlingServiceCrowded
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-crowded"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Ask the service for its limit of connections and for its clients, and stop the client that holds them.
-      - alert: StarlingServiceFrozen
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-frozen"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Continue the service with `systemctl kill -s CONT <unit>` or `systemctl thaw <unit>`, or restart it.
-      - alert: StarlingContainerDown
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-down"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `docker logs` of the container. Start the container again, or remove it.
-      - alert: StarlingContainerUnhealthy
-        expr: |-
-          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-unhealthy"}
-            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
-            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
-              starling:target_node:timestamp{job=~"starling|starling-network"}
-              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
-        for: 1m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "`docker inspect` shows the last results of the health check under `State.Health`."

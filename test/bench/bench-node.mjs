@@ -5,14 +5,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createEngine } from '@starling/gossip';
-import { openAuthority } from '../../services/cli/dist/authority/authority.js';
-import { freePorts } from '../../services/cli/dist/cluster/free-ports.js';
-import { clusterTagOf, makeCredential, verifyCredential } from '../../services/network/dist/certificates/credential.js';
+import { openAuthority } from '../../services/cli/src/authority/authority.ts';
+import { freePorts } from '../../services/cli/src/cluster/free-ports.ts';
+import { clusterTagOf, makeCredential, verifyCredential } from '../../services/network/src/certificates/credential.ts';
 import { TrustedRoots } from '@starling/runtime/certificates';
-import { createRandom, systemClock, systemScheduler } from '../../services/network/dist/clock.js';
-import { Driver } from '../../services/network/dist/driver/driver.js';
-import { createSignatureVerifier } from '../../services/network/dist/identity/verify-signature.js';
-import { openQuicTransport } from '../../services/network/dist/transport/quic-transport.js';
+import { createRandom, systemClock, systemScheduler } from '../../services/network/src/clock.ts';
+import { Driver } from '../../services/network/src/driver/driver.ts';
+import { createSignatureVerifier } from '../../services/network/src/identity/verify-signature.ts';
+import { openQuicTransport } from '../../services/network/src/transport/quic-transport.ts';
 
 export const cluster = 'bench';
 const maxSeeds = 3;
@@ -80,7 +80,7 @@ export async function openBenchNode({ identity, seeds, intervalMs, report, onMer
     connections: { type: 'logarithmic' },
     random,
   });
-  /** @type {{ transport?: import('../../services/network/dist/transport/transport.js').Transport }} */
+  /** @type {{ transport?: import('../../services/network/src/transport/transport.ts').Transport }} */
   const opened = {};
   const known = new Set();
   const driver = new Driver({

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../../services/cli/setup.mjs';
+import { root } from '../../scripts/setup.ts';
 
 const transportTests = [
   'test/processes/conformance/memory.test.ts',

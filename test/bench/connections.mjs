@@ -6,7 +6,7 @@ import { fork } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { V8Tuning } from '@starling/runtime';
-import { openQuicTransport } from '../../services/network/dist/transport/quic-transport.js';
+import { openQuicTransport } from '../../services/network/src/transport/quic-transport.ts';
 import { cluster, issueIdentities } from './bench-node.mjs';
 
 /** A transport accepts only 50 connections a second from one source, so the connections take turns among servers. */

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { fail, root } from '../../services/cli/setup.mjs';
+import { fail, root } from '../../scripts/setup.ts';
 
 export const lastRelease = { version: '0.9.0', commit: '0ea8dc8e' };
 

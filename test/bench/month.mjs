@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { root } from '../../services/cli/setup.mjs';
+import { root } from '../../scripts/setup.ts';
 import { canCountBytes, inNamespace } from './idle.mjs';
 import { roles } from './month/network.mjs';
 import { noNamespace, skipPart } from './skip.mjs';

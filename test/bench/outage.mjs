@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { root } from '../../services/cli/setup.mjs';
+import { root } from '../../scripts/setup.ts';
 import { canCountBytes } from './idle.mjs';
 import { cases } from './outage/cases.mjs';
 import { noNamespace, skipPart } from './skip.mjs';

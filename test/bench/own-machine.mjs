@@ -1,7 +1,7 @@
-import { openMachine } from '../../services/telemetry/dist/machine/machine.js';
-import { openSystemHost } from '../../services/telemetry/dist/machine/system-host.js';
+import { openMachine } from '../../services/telemetry/src/machine/machine.ts';
+import { openSystemHost } from '../../services/telemetry/src/machine/system-host.ts';
 import { TimerScheduler } from '@starling/runtime';
-import { startSystemTimer, systemClock as clock } from '../../services/network/dist/clock.js';
+import { startSystemTimer, systemClock as clock } from '../../services/network/src/clock.ts';
 
 /** Opens this machine as a node does. `root` is prepended to every path. */
 export function openOwnMachine(root = '') {

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { chromium } from 'playwright-core';
 import { findBrowser } from '../processes/ui/browser-path.mjs';
-import { importTypeScript } from '../processes/ui/import-typescript.mjs';
+import { startStandIn } from '../processes/ui/stand-in.ts';
 import { skipPart } from './skip.mjs';
 
 const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
@@ -15,7 +15,6 @@ const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 export async function measure({ quick }) {
   const executablePath = findBrowser();
   if (executablePath === undefined) return skipPart('no Chromium here; apt-get install chromium');
-  const { startStandIn } = await importTypeScript(pathOf('../processes/ui/stand-in.ts'));
   const standIn = await startStandIn({ nodes: 6, situation: 'four-faults', seed: 1 });
   const tenNodes = await startStandIn({ nodes: 10, situation: 'healthy', seed: 1 });
   const browser = await chromium.launch({

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { nodeProgram } from '../processes/integration/node-process.js';
+import { nodeProgram } from '../processes/integration/node-process.ts';
 import { parts } from './parts.mjs';
 
 it.for(parts)('the part %s of the benchmark runs and returns figures', async (part, test) => {

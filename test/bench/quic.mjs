@@ -1,8 +1,8 @@
 /** QUIC against the classes of the package that it replaces, and TCP against QUIC, both ends in one thread. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { openQuicTransport } from '../../services/network/dist/transport/quic-transport.js';
-import { openTcpTransport } from '../../services/network/dist/transport/tcp-transport.js';
+import { openQuicTransport } from '../../services/network/src/transport/quic-transport.ts';
+import { openTcpTransport } from '../../services/network/src/transport/tcp-transport.ts';
 import { cluster, issueIdentities } from './bench-node.mjs';
 import { quantile } from './fleet.mjs';
 

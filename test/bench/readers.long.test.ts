@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { earlyAnswerHeader, type NodesResponse } from '@starling/contract';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { gatewayLimits } from '../../services/gateway/src/gateway-limits.js';
-import { metricsPortLimits } from '../../services/http/src/metrics-port.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../processes/ui/browser.js';
+import { gatewayLimits } from '../../services/gateway/src/gateway-limits.ts';
+import { metricsPortLimits } from '../../services/http/src/metrics-port.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../processes/ui/browser.ts';
 import { inSite } from './doors/site.mjs';
 
 interface Site {

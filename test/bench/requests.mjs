@@ -6,11 +6,11 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { openSystemProbes } from '../../services/monitor/dist/platform/probes/system-probes.js';
-import { stepMs } from '../../services/monitor/dist/traffic/requests/counts.js';
-import { commonFormat } from '../../services/monitor/dist/traffic/requests/log-format.js';
-import { OwnCounters } from '../../services/monitor/dist/traffic/requests/own-counters.js';
-import { openSource } from '../../services/monitor/dist/traffic/requests/sources.js';
+import { openSystemProbes } from '../../services/monitor/src/platform/probes/system-probes.ts';
+import { stepMs } from '../../services/monitor/src/traffic/requests/counts.ts';
+import { commonFormat } from '../../services/monitor/src/traffic/requests/log-format.ts';
+import { OwnCounters } from '../../services/monitor/src/traffic/requests/own-counters.ts';
+import { openSource } from '../../services/monitor/src/traffic/requests/sources.ts';
 import { openOwnMachine } from './own-machine.mjs';
 
 const linesPerSecond = 5_000;

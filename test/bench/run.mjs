@@ -12,17 +12,17 @@ import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildCodeCache } from '../../services/cli/code-cache.mjs';
-import { fail, requireBuild, requirePackages, requireNode, root } from '../../services/cli/setup.mjs';
+import { requireBuild } from '../../scripts/build.ts';
+import { buildCodeCache } from '../../scripts/code-cache.ts';
+import { fail, requirePackages, root } from '../../scripts/setup.ts';
 import { buildLastRelease, lastRelease, measureLastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
 import { comparisons } from './peers/figures.mjs';
 import { describeFigure, isRegression } from './verdict.mjs';
 
 const { only, json, hasBaseline, ...partOptions } = options();
-requireNode();
 requirePackages();
-requireBuild();
+await requireBuild();
 // Another version of Node.js may have built the bundle. Without its code cache, a node would take more memory and CPU time.
 if (!partOptions.quick) buildCodeCache(process.execPath, join(root, 'services', 'node', 'dist'));
 const releasedProgram = hasBaseline ? buildLastRelease() : undefined;

@@ -1,7 +1,7 @@
 /** `npm run bench` judges its figures rightly, and every part loads. parts.long.test.ts runs the parts. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { commits, lastRelease as version } from '../processes/compatibility/releases.js';
+import { commits, lastRelease as version } from '../processes/compatibility/releases.ts';
 import { lastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
 import { describeFigure, isRegression } from './verdict.mjs';

@@ -1,7 +1,7 @@
 /** What an idle shop costs on a metered line: twelve shops of one host behind real routers, and two public seeds. Needs root. */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runnerImport } from 'vite';
+import { Internet } from '../hosts/incidents/fleet/internet.ts';
+import { canMakeNamespaces } from '../hosts/incidents/fleet/namespace.ts';
 
 const settlingMs = 90_000;
 
@@ -10,12 +10,11 @@ const settlingMs = 90_000;
  * @returns {Promise<import('./verdict.mjs').Figure[]>}
  */
 export async function measure({ minutes, quick }) {
-  const { canMakeNamespaces } = await importTypeScript('namespace.ts');
   if (!canMakeNamespaces) {
     process.stdout.write('  skipped: this part needs root, iproute2, nftables, util-linux and e2fsprogs\n');
     return [];
   }
-  const internet = await (await importTypeScript('internet.ts')).Internet.open();
+  const internet = await Internet.open();
   try {
     await internet.startSeeds();
     const shops = [];
@@ -51,11 +50,4 @@ export async function measure({ minutes, quick }) {
   } finally {
     await internet.close();
   }
-}
-
-/** @param {string} name a file of the test hosts */
-async function importTypeScript(name) {
-  const resolve = { noExternal: [/^@starling\//], conditions: ['source', 'node', 'default'] };
-  const path = join(import.meta.dirname, '..', 'hosts', 'incidents', 'fleet', name);
-  return (await runnerImport(path, { environments: { inline: { resolve } } })).module;
 }

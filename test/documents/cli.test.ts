@@ -2,11 +2,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Command } from '../../services/cli/src/command.js';
-import * as commands from '../../services/cli/src/commands/index.js';
-import { inHelpOrder } from '../../services/cli/src/help.js';
-import { argumentSyntax, descriptionOf, flagSyntax } from '../../services/cli/src/parser.js';
-import { exitCodeMeanings } from '../../services/cli/src/usage.js';
+import type { Command } from '../../services/cli/src/command.ts';
+import * as commands from '../../services/cli/src/commands/index.ts';
+import { inHelpOrder } from '../../services/cli/src/help.ts';
+import { argumentSyntax, descriptionOf, flagSyntax } from '../../services/cli/src/parser.ts';
+import { exitCodeMeanings } from '../../services/cli/src/usage.ts';
 
 function table(header: string[], rows: string[][]): string {
   if (rows.length === 0) return '';

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { composeOwners, editorFolders } from '../../services/cli/src/compose/permissions.js';
-import { enginePaths } from '../../services/telemetry/src/machine/engine-api.js';
+import { composeOwners, editorFolders } from '../../services/cli/src/compose/permissions.ts';
+import { enginePaths } from '../../services/telemetry/src/machine/engine-api.ts';
 
 const compose = readFileSync(join(import.meta.dirname, '..', '..', 'compose.yaml'), 'utf8');
 

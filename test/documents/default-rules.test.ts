@@ -1,17 +1,17 @@
 /** A rule whose metric nothing measures never reports anything, and nobody notices. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { certificateMetric, gatewayCertificateMetric } from '../../services/monitor/src/core/rules/certificates.js';
-import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.js';
-import { FailedUnits } from '../../services/monitor/src/host/consumers/failed-units.js';
-import { KillLog } from '../../services/monitor/src/host/consumers/kill-log.js';
-import { expectationKinds } from '../../services/monitor/src/host/expectations/kinds.js';
-import type { Reading } from '../../services/telemetry/src/feature/feature.js';
-import { kubeletDiskReadings } from '../../services/monitor/src/kubernetes/machines/kubelet-disk.js';
-import { sharedNameReadings } from '../../services/monitor/src/members/presence/shared-name.js';
-import { thresholdsOf } from '../../services/monitor/src/members/links/node.js';
-import { readingOfSink } from '../../services/monitor/src/alerting/notifications/node.js';
-import { resourceKinds } from '../../services/monitor/src/host/forecasts/kinds.js';
-import { Machine, telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.js';
+import { certificateMetric, gatewayCertificateMetric } from '../../services/monitor/src/core/rules/certificates.ts';
+import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.ts';
+import { FailedUnits } from '../../services/monitor/src/host/consumers/failed-units.ts';
+import { KillLog } from '../../services/monitor/src/host/consumers/kill-log.ts';
+import { expectationKinds } from '../../services/monitor/src/host/expectations/kinds.ts';
+import type { Reading } from '../../services/telemetry/src/feature/feature.ts';
+import { kubeletDiskReadings } from '../../services/monitor/src/kubernetes/machines/kubelet-disk.ts';
+import { sharedNameReadings } from '../../services/monitor/src/members/presence/shared-name.ts';
+import { thresholdsOf } from '../../services/monitor/src/members/links/node.ts';
+import { readingOfSink } from '../../services/monitor/src/alerting/notifications/node.ts';
+import { resourceKinds } from '../../services/monitor/src/host/forecasts/kinds.ts';
+import { Machine, telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.ts';
 
 const rules = Object.entries(defaultRules as Rules);
 const linkRules = rules.filter(([, { metric }]) => metric.startsWith('starling.link.'));

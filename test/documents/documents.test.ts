@@ -3,11 +3,11 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import * as commands from '../../services/cli/src/commands/index.js';
-import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.js';
-import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.js';
-import { anchorsOf, documents, filesIn, root, skippedFolders, textOf } from './pages.js';
-import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.js';
+import * as commands from '../../services/cli/src/commands/index.ts';
+import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.ts';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
+import { anchorsOf, documents, filesIn, root, skippedFolders, textOf } from './pages.ts';
+import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.ts';
 
 const all = documents.map((document) => ({ document, text: textOf(document) }));
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { root, textOf } from './pages.js';
+import { root, textOf } from './pages.ts';
 
 const page = textOf('docs/develop/extending.md');
 
@@ -24,7 +24,7 @@ it.each([
   // The first line of an example is a comment with its path.
   const examples = new Map(codeBlocks(part, 'ts').map((code) => [join(folder, /\S+\.ts/.exec(code)?.[0] ?? ''), code]));
   const imported = [...examples].flatMap(([path, code]) =>
-    Array.from(code.matchAll(/from '(?:(\..+)\.js|@starling\/(\w+)\/(.+))'/g), ([, relative, service, file]) =>
+    Array.from(code.matchAll(/from '(?:(\..+)\.ts|@starling\/(\w+)\/(.+))'/g), ([, relative, service, file]) =>
       relative === undefined ? `services/${service}/src/${file}.ts` : join(dirname(path), `${relative}.ts`),
     ),
   );

@@ -1,7 +1,7 @@
 /** docs/reference/findings.md, from the table of causes. Alerts link to its headings. */
 import type { FindingKind, FaultClass } from '@starling/monitor/core/findings/finding-kind';
 import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
-import { page } from './markdown.js';
+import { page } from './markdown.ts';
 
 const classTitles: Readonly<Record<FaultClass, string>> = {
   absence: 'Absent nodes',

@@ -1,6 +1,6 @@
 /** docs/reference/gaps.md, from the table of the reasons why something is not watched. */
 import { type GapReason, gapReasons } from '@starling/contract';
-import { code, page, table } from './markdown.js';
+import { code, page, table } from './markdown.ts';
 
 const sections: Readonly<Record<GapReason['class'], readonly [title: string, introduction: string]>> = {
   fault: ['Faults', 'Such a gap sends one warning if its subject was watched before.'],

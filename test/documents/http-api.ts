@@ -1,7 +1,7 @@
 /** Generates docs/reference/http-api.md from the route table. */
 import { type ApiRoute, apiRoutes, paths, problems } from '@starling/contract';
-import { describeApi } from '../../services/node/src/api/openapi.js';
-import { code, page, table } from './markdown.js';
+import { describeApi } from '../../services/node/src/api/openapi.ts';
+import { code, page, table } from './markdown.ts';
 
 interface RouteSchema {
   readonly summary?: string;

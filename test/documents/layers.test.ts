@@ -36,7 +36,7 @@ function floorOf(file: string): number {
 /** Returns the rule that an import breaks, or null. */
 function brokenRuleOf(importer: string, imported: string): string | null {
   // Each feature declares its kinds of findings as data, and kind-lists.ts collects the kinds for the table of kinds.
-  if (importer === 'core/findings/kind-lists.ts' && imported.endsWith('/kinds.js')) return null;
+  if (importer === 'core/findings/kind-lists.ts' && imported.endsWith('/kinds.ts')) return null;
   if (floorOf(imported) > floorOf(importer)) return 'imports upwards';
   const features = [featureOf(importer), featureOf(imported)] as const;
   if (features.every((feature) => coreFeatures.includes(feature)))
@@ -52,15 +52,15 @@ function brokenRuleOf(importer: string, imported: string): string | null {
 }
 
 it.each([
-  ['host/jobs/node.ts', 'traffic/checks/record.js', 'imports another area'],
-  ['host/jobs/node.ts', 'host/docker/node.js', 'imports another feature'],
-  ['host/jobs/node.ts', 'record-kinds.js', 'imports upwards'],
-  ['core/feature.ts', 'host/jobs/kinds.js', 'imports upwards'],
-  ['core/findings/kind-lists.ts', 'host/jobs/node.js', 'imports upwards'],
-  ['core/rules/node.ts', 'core/incidents/tracker.js', 'imports upwards'],
-  ['records/fields.ts', 'core/feature.js', 'imports upwards'],
-  ['platform/sustained.ts', 'records/fields.js', 'imports upwards'],
-  ['host/jobs/node.ts', 'core/feature.js', null],
+  ['host/jobs/node.ts', 'traffic/checks/record.ts', 'imports another area'],
+  ['host/jobs/node.ts', 'host/docker/node.ts', 'imports another feature'],
+  ['host/jobs/node.ts', 'record-kinds.ts', 'imports upwards'],
+  ['core/feature.ts', 'host/jobs/kinds.ts', 'imports upwards'],
+  ['core/findings/kind-lists.ts', 'host/jobs/node.ts', 'imports upwards'],
+  ['core/rules/node.ts', 'core/incidents/tracker.ts', 'imports upwards'],
+  ['records/fields.ts', 'core/feature.ts', 'imports upwards'],
+  ['platform/sustained.ts', 'records/fields.ts', 'imports upwards'],
+  ['host/jobs/node.ts', 'core/feature.ts', null],
 ])('when %s imports %s, the broken rule is: %s', (importer, imported, rule) => {
   expect(brokenRuleOf(importer, imported)).toBe(rule);
 });
@@ -81,7 +81,7 @@ it('no file of the features imports upwards or sideways, not even a type', () =>
 
 /** Returns the areas, and the core, that import a file of `records/` directly or through other such files. */
 function readersOf(record: string, visited = new Set([record])): string[] {
-  const importers = imports.filter(({ imported }) => imported === record.replace(/\.ts$/, '.js'));
+  const importers = imports.filter(({ imported }) => imported === record);
   return importers.flatMap(({ importer }) => {
     const folder = folderOf(importer);
     if (folder !== 'records') return folder === 'core' || areas.includes(folder) ? folder : [];
@@ -100,24 +100,24 @@ it('the core imports no other records of features than the listed ones', () => {
   const found = imports
     .filter(({ importer, imported }) => folderOf(importer) === 'core' && folderOf(imported) === 'records')
     // The view of the finders is only a type, and knows no kind of record.
-    .filter(({ imported }) => imported !== 'records/finder-view.js')
+    .filter(({ imported }) => imported !== 'records/finder-view.ts')
     .map(({ importer, imported }) => `${importer} ${imported}`);
   const allowed = [
     // These two records correct the state of a node in the view itself, before any finder gets that view.
-    'core/findings/finder.ts records/expired-certificates.js',
-    'core/findings/finder.ts records/stalls.js',
+    'core/findings/finder.ts records/expired-certificates.ts',
+    'core/findings/finder.ts records/stalls.ts',
     // One file reads the sentences that earlier releases have stored (own-texts.test.ts).
-    'core/causes/leads.ts records/earlier-texts.js',
-    'core/rules/condition-monitor.ts records/earlier-texts.js',
-    'core/rules/findings.ts records/earlier-texts.js',
+    'core/causes/leads.ts records/earlier-texts.ts',
+    'core/rules/condition-monitor.ts records/earlier-texts.ts',
+    'core/rules/findings.ts records/earlier-texts.ts',
     // The policy is one document for all features, and its routes are checked against the receivers that nodes have.
-    'core/policy/doubts.ts records/notification-records.js',
-    'core/policy/findings.ts records/notification-records.js',
-    'core/policy/sections/routes.ts records/notification-records.js',
+    'core/policy/doubts.ts records/notification-records.ts',
+    'core/policy/findings.ts records/notification-records.ts',
+    'core/policy/sections/routes.ts records/notification-records.ts',
     // An entrance is probed as a check of the policy, and two areas need to know which nodes have consented to that.
-    'core/policy/check-definition.ts records/entrances/agreed.js',
-    'core/policy/outside-probers.ts records/entrances/agreed.js',
-    'core/policy/outside-probers.ts records/kubernetes/workloads-record.js',
+    'core/policy/check-definition.ts records/entrances/agreed.ts',
+    'core/policy/outside-probers.ts records/entrances/agreed.ts',
+    'core/policy/outside-probers.ts records/kubernetes/workloads-record.ts',
   ];
   expect(found.sort(), 'Give the kind of finding an `endOf`, or pass a function in record-advisers.ts').toEqual(
     allowed.sort(),

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import * as receivers from '../../services/monitor/src/alerting/notifications/receivers/index.js';
+import * as receivers from '../../services/monitor/src/alerting/notifications/receivers/index.ts';
 
 const services = join(import.meta.dirname, '..', '..', 'services');
 const features = join(services, 'monitor', 'src');
@@ -28,7 +28,7 @@ it.each([
 ])('%s in %s has a line for each file', (list, folder, files) => {
   const text = readFileSync(join(folder, list), 'utf8');
   expect(files.length).toBeGreaterThan(2);
-  expect(files.filter((file) => !text.includes(`'./${file.replace(/\.ts$/, '.js')}'`))).toEqual([]);
+  expect(files.filter((file) => !text.includes(`'./${file}'`))).toEqual([]);
 });
 
 it.each([

@@ -1,8 +1,8 @@
 /** Generates docs/reference/machine-metrics.md from the names in the collectors. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectors } from '../../services/telemetry/src/measuring/telemetry.js';
-import { code, page, table } from './markdown.js';
+import { collectors } from '../../services/telemetry/src/measuring/telemetry.ts';
+import { code, page, table } from './markdown.ts';
 
 const folder = join(import.meta.dirname, '..', '..', 'services', 'telemetry', 'src', 'measuring');
 

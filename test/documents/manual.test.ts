@@ -1,10 +1,10 @@
 /** Each page of the manual stays short, its commands are valid, and every page that a program or the chart names can be found. */
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Command } from '../../services/cli/src/command.js';
-import * as commands from '../../services/cli/src/commands/index.js';
-import { runCommandLine } from '../../services/cli/src/parser.js';
-import { anchorsOf, documents, filesIn, textOf } from './pages.js';
+import type { Command } from '../../services/cli/src/command.ts';
+import * as commands from '../../services/cli/src/commands/index.ts';
+import { runCommandLine } from '../../services/cli/src/parser.ts';
+import { anchorsOf, documents, filesIn, textOf } from './pages.ts';
 
 const pages = documents.filter((document) => document.startsWith('docs/'));
 const taskPages = pages.filter((page) => /^docs\/(?:start|network|detect|alert|investigate|operate)\//.test(page));

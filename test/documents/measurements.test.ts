@@ -1,7 +1,7 @@
 /** The generator of docs/reference/machine-metrics.md finds every metric, and has a meaning for it. */
 import { expect, it } from 'vitest';
-import { telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.js';
-import { machineMetricNames, meanings } from './machine-metrics.js';
+import { telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.ts';
+import { machineMetricNames, meanings } from './machine-metrics.ts';
 
 it('the reference lists every metric of this machine', async () => {
   const telemetry = telemetryAt();

@@ -1,14 +1,14 @@
 /** Generates docs/reference/messages.txt, which has the messages of every kind of finding as a chat gets them. */
 import { describeAffected, type Finding } from '@starling/contract';
 import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
-import { withFaultsOfMostMachines } from '../../services/monitor/src/core/causes/most-machines.js';
-import { Graph } from '../../services/monitor/src/core/causes/graph.js';
-import { withHarmsAndLeads } from '../../services/monitor/src/core/causes/leads.js';
-import { kindOf } from '../../services/monitor/src/core/findings/finding-kinds.js';
-import type { MessageItem, Notification } from '../../services/monitor/src/alerting/notifications/message.js';
-import { bodyLinesOf, present } from '../../services/monitor/src/alerting/notifications/presentation.js';
-import { exampleFindings } from './examples/index.js';
-import { now, usualNames } from './examples/scene.js';
+import { withFaultsOfMostMachines } from '../../services/monitor/src/core/causes/most-machines.ts';
+import { Graph } from '../../services/monitor/src/core/causes/graph.ts';
+import { withHarmsAndLeads } from '../../services/monitor/src/core/causes/leads.ts';
+import { kindOf } from '../../services/monitor/src/core/findings/finding-kinds.ts';
+import type { MessageItem, Notification } from '../../services/monitor/src/alerting/notifications/message.ts';
+import { bodyLinesOf, present } from '../../services/monitor/src/alerting/notifications/presentation.ts';
+import { exampleFindings } from './examples/index.ts';
+import { now, usualNames } from './examples/scene.ts';
 
 const context = {
   cluster: 'prod',

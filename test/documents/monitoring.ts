@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.js';
-import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.js';
-import { fleetDashboard } from './dashboards/fleet.js';
-import { internalsDashboard } from './dashboards/internals.js';
+import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.ts';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
+import { fleetDashboard } from './dashboards/fleet.ts';
+import { internalsDashboard } from './dashboards/internals.ts';
 
 const chart = join(import.meta.dirname, '..', '..', 'charts', 'starling');
 /** The jobs in docs/network/prometheus.md. */

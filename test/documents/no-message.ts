@@ -1,6 +1,6 @@
 /** docs/reference/no-message.md, from the table of the reasons why a finding sends no message. */
 import { type QuietReason, quietReasons } from '@starling/contract';
-import { code, page, table } from './markdown.js';
+import { code, page, table } from './markdown.ts';
 
 const sections: Readonly<Record<QuietReason['class'], readonly [title: string, introduction: string]>> = {
   unwatched: ['Switched off or not watched', 'Harm sends no message for as long as one of these reasons holds.'],

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { policySchema, readPolicy } from '@starling/monitor/policy';
 import { format, resolveConfig } from 'prettier';
 import { expect, it } from 'vitest';
-import { policySections } from '../../services/monitor/src/core/policy/policy.js';
-import { addressListPattern } from '../../services/monitor/src/alerting/notifications/addresses.js';
-import { contractError } from '../support/contract-check.js';
+import { policySections } from '../../services/monitor/src/core/policy/policy.ts';
+import { addressListPattern } from '../../services/monitor/src/alerting/notifications/addresses.ts';
+import { contractError } from '../support/contract-check.ts';
 
 it('docs/policy.schema.json is what the code generates', () => {
   const path = join(import.meta.dirname, '..', '..', 'docs', 'policy.schema.json');

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type Installation, installations, printedCommands } from '@starling/contract';
-import { expectAdditionsIn, printedEdits } from '../support/printed-commands.js';
+import { expectAdditionsIn, printedEdits } from '../support/printed-commands.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');

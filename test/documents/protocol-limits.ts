@@ -1,7 +1,7 @@
 /** Generates docs/reference/protocol-limits.md from the limits of the core and their comments. */
 import { readFileSync } from 'node:fs';
-import { limits, reportedLimits } from '../../services/gossip/src/limits.js';
-import { code, page, table } from './markdown.js';
+import { limits, reportedLimits } from '../../services/gossip/src/limits.ts';
+import { code, page, table } from './markdown.ts';
 
 const source = readFileSync(new URL('../../services/gossip/src/limits.ts', import.meta.url), 'utf8');
 

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { limits, rejectionReasons, reportedLimits } from '@starling/gossip';
-import { peerCloseCodes } from '../../services/gossip/src/membership/connection-manager.js';
-import { protocolViolations } from '../../services/gossip/src/format/rejection-reason.js';
+import { peerCloseCodes } from '../../services/gossip/src/membership/connection-manager.ts';
+import { protocolViolations } from '../../services/gossip/src/format/rejection-reason.ts';
 import { expect, it } from 'vitest';
-import { root, textOf } from './pages.js';
+import { root, textOf } from './pages.ts';
 
 const text = textOf('docs/PROTOCOL.md').replaceAll(/\| +/g, '| ');
 const paragraphs = [text, textOf('docs/MONITOR-RECORDS.md')].flatMap((page) => page.split('\n\n'));

@@ -14,7 +14,7 @@ import {
   optionsWalkthrough,
   readmeLine,
   tenPodsLine,
-} from '../support/readme-commands.js';
+} from '../support/readme-commands.ts';
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
 

@@ -2,7 +2,7 @@
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { isVolatileKind } from '@starling/gossip/format';
 import type { Layout } from '@starling/telemetry/records/record-kind';
-import { code, page, table } from './markdown.js';
+import { code, page, table } from './markdown.ts';
 
 const kinds = [...recordKinds].sort((a, b) => a.number - b.number);
 

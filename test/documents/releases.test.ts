@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { commits, currentVersion, lastRelease, root } from '../processes/compatibility/releases.js';
-import { declaredDataFiles } from '../processes/compatibility/stored-files.js';
+import { commits, currentVersion, lastRelease, root } from '../processes/compatibility/releases.ts';
+import { declaredDataFiles } from '../processes/compatibility/stored-files.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 

@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, '..', '..');
 
 it("on Windows, npm start ends with the README's sentence about WSL", () => {
   const asWindows = `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'win32'})`;
-  const args = [asWindows, 'services/cli/start.mjs', '--help'];
+  const args = [asWindows, 'scripts/start.ts', '--help'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 
   expect({ status, stdout }).toEqual({ status: 1, stdout: '' });

@@ -1,17 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { reportedLimits } from '../../services/gossip/src/limits.js';
-import { findingsPage } from './findings.js';
-import { gapsPage } from './gaps.js';
-import { httpApiPage } from './http-api.js';
-import { machineMetricsPage } from './machine-metrics.js';
-import { messagesText } from './messages.js';
-import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monitoring.js';
-import { noMessagePage } from './no-message.js';
-import { protocolLimitsPage } from './protocol-limits.js';
-import { recordKindsPage, recordLayoutsPage } from './record-kinds.js';
-import { alerts, metricsPage, rulesPage, settingsPage } from './tables.js';
+import { reportedLimits } from '../../services/gossip/src/limits.ts';
+import { findingsPage } from './findings.ts';
+import { gapsPage } from './gaps.ts';
+import { httpApiPage } from './http-api.ts';
+import { machineMetricsPage } from './machine-metrics.ts';
+import { messagesText } from './messages.ts';
+import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monitoring.ts';
+import { noMessagePage } from './no-message.ts';
+import { protocolLimitsPage } from './protocol-limits.ts';
+import { recordKindsPage, recordLayoutsPage } from './record-kinds.ts';
+import { alerts, metricsPage, rulesPage, settingsPage } from './tables.ts';
 
 const folder = join(import.meta.dirname, '..', '..', 'docs');
 

@@ -5,26 +5,26 @@ import type { MetricObjectWithValues, MetricValue, Registry } from 'prom-client'
 import { parse } from 'yaml';
 import { formatSpan } from '@starling/contract';
 import { flagOf, type SettingDefinition, variableOf } from '@starling/runtime';
-import { exitCodes } from '../../services/network/src/errors.js';
+import { exitCodes } from '../../services/network/src/errors.ts';
 import {
   createMetrics as createNodeMetrics,
   type MetricsSources as NodeSources,
-} from '../../services/telemetry/src/prometheus/process-metrics.js';
-import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.js';
-import { networkExposition } from '../../services/telemetry/src/prometheus/network-exposition.js';
-import { settingDefinitions } from '../../services/node/src/monitor/settings.js';
+} from '../../services/telemetry/src/prometheus/process-metrics.ts';
+import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.ts';
+import { networkExposition } from '../../services/telemetry/src/prometheus/network-exposition.ts';
+import { settingDefinitions } from '../../services/node/src/monitor/settings.ts';
 import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,
-} from '../../services/gateway/src/metrics.js';
-import { ignoredOptionMetric, jobMetrics } from '../../services/telemetry/src/measuring/job-runs.js';
-import { addGapMetrics } from '../../services/monitor/src/alerting/gaps/node.js';
-import { addServiceMetrics } from '../../services/monitor/src/host/consumers/service-series.js';
-import { addCheckMetrics } from '../../services/monitor/src/traffic/checks/report.js';
-import { addRequestMetrics } from '../../services/monitor/src/traffic/requests/series.js';
-import { addNotificationMetrics } from '../../services/monitor/src/alerting/notifications/node.js';
-import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.js';
-import { code, page, table } from './markdown.js';
+} from '../../services/gateway/src/metrics.ts';
+import { ignoredOptionMetric, jobMetrics } from '../../services/telemetry/src/measuring/job-runs.ts';
+import { addGapMetrics } from '../../services/monitor/src/alerting/gaps/node.ts';
+import { addServiceMetrics } from '../../services/monitor/src/host/consumers/service-series.ts';
+import { addCheckMetrics } from '../../services/monitor/src/traffic/checks/report.ts';
+import { addRequestMetrics } from '../../services/monitor/src/traffic/requests/series.ts';
+import { addNotificationMetrics } from '../../services/monitor/src/alerting/notifications/node.ts';
+import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.ts';
+import { code, page, table } from './markdown.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 

@@ -1,9 +1,9 @@
 /** Machines and nodes that crash, shut down, return or are retired. */
 import { expect } from 'vitest';
-import type { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import { epochMs, toMs } from './rig/time.js';
-import { story } from './rig/story.js';
+import type { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import { epochMs, toMs } from './rig/time.ts';
+import { story } from './rig/story.ts';
 
 const missing = (name: string): string => `${name}: missing because it stopped answering`;
 

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { runCommand } from './rig/command-line.js';
-import { RecordedEngine } from './rig/docker.js';
-import type { Machine } from './rig/machine.js';
-import { story } from './rig/story.js';
+import { runCommand } from './rig/command-line.ts';
+import { RecordedEngine } from './rig/docker.ts';
+import type { Machine } from './rig/machine.ts';
+import { story } from './rig/story.ts';
 
 const manual = ['detect/custom-metrics.md', 'alert/own-numbers.md']
   .map((path) => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8'))

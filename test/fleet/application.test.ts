@@ -1,10 +1,10 @@
 /** The faults of an application on Kubernetes, with all default times: each outage is one incident, with its cause first. */
 import { expect, it } from 'vitest';
-import { runsEverything } from '../support/repetitions.js';
-import { chooseCircumstance, playFault } from './rig/circumstances.js';
-import { expectToldUnderStalls } from './rig/starvation.js';
-import { MadeUpCluster } from './rig/cluster.js';
-import type { Duration } from './rig/time.js';
+import { runsEverything } from '../support/repetitions.ts';
+import { chooseCircumstance, playFault } from './rig/circumstances.ts';
+import { expectToldUnderStalls } from './rig/starvation.ts';
+import { MadeUpCluster } from './rig/cluster.ts';
+import type { Duration } from './rig/time.ts';
 
 type Act = (cluster: MadeUpCluster) => unknown;
 

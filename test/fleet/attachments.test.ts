@@ -1,7 +1,7 @@
 /** What the graph of the web UI learns about machines that no gateway can ask. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { branch, publicHost } from './rig/places.js';
+import { Fleet } from './rig/fleet.ts';
+import { branch, publicHost } from './rig/places.ts';
 
 it('a seed knows which machines are behind a router, and how many of their connections leave the branch', async () => {
   const seeds = ['vps-1', 'vps-2'].map((name) => publicHost(name, { zone: 'cloud' }));

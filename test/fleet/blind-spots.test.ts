@@ -1,12 +1,12 @@
 /** What a node cannot watch is listed, and what it has watched and no longer can is one warning. */
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { Duration } from './rig/time.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { Duration } from './rig/time.ts';
 
 it('a collector that is off and a table of ports that cannot be read are not called watched', async () => {
   const settings = { STARLING_COLLECTORS_OFF: 'cpu', STARLING_ENTRANCES: 'notify' };

@@ -1,9 +1,9 @@
 /** A site whose work goes through a broker to a worker, which is a client of that broker: `web → broker ← worker → db`. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import type { FleetSpec } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { unexaminedOf } from './rig/trail.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import type { FleetSpec } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { unexaminedOf } from './rig/trail.ts';
 
 function startShop(spec: Partial<FleetSpec>): Promise<MadeUpCluster> {
   return MadeUpCluster.start({ ...spec, machineCount: 2, warmUp: '250s' }, (cluster) => {

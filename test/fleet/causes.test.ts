@@ -1,8 +1,8 @@
 /** One fault under a shop is one message, which names the cause. shop-faults.ts has the faults and their judge. */
 import { expect, it } from 'vitest';
-import { expectOneMessageEach, firstSeed, otherFaults, shopFaults, wideFaults } from './shop-faults.js';
-import { Fleet } from './rig/fleet.js';
-import { application, redis, hosts, nginx } from './rig/layouts.js';
+import { expectOneMessageEach, firstSeed, otherFaults, shopFaults, wideFaults } from './shop-faults.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, redis, hosts, nginx } from './rig/layouts.ts';
 
 it.each([...shopFaults, ...otherFaults, ...wideFaults].map((fault, i) => [fault.name, fault, firstSeed + i] as const))(
   'one message has the cause, the victims and the changes if %s',

@@ -1,10 +1,10 @@
 /** Faults that follow a change. No node reads a log. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { Fleet } from './rig/fleet.js';
-import { controllerAddress } from './rig/ingress.js';
-import { application, nginx, postgresql } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controllerAddress } from './rig/ingress.ts';
+import { application, nginx, postgresql } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify' };
 

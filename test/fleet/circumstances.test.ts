@@ -1,9 +1,9 @@
 /** The example of the README, played twice. STARLING_TEST_CIRCUMSTANCE selects another circumstance. */
 import { expect, it } from 'vitest';
-import { chooseCircumstance, playFault } from './rig/circumstances.js';
-import { Fleet } from './rig/fleet.js';
-import { application, nginx, postgresql } from './rig/layouts.js';
-import { expectToldUnderStalls } from './rig/starvation.js';
+import { chooseCircumstance, playFault } from './rig/circumstances.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, nginx, postgresql } from './rig/layouts.ts';
+import { expectToldUnderStalls } from './rig/starvation.ts';
 
 it.each([chooseCircumstance('twice')])('a locked database is the first lead, played %s', async (circumstance) => {
   const fleet = await Fleet.start({

@@ -1,9 +1,9 @@
 /** A NetworkPolicy may cut off the visitors, or only Starling. Nobody has typed a check. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import type { Fleet } from './rig/fleet.js';
-import { controller, type Site } from './rig/ingress.js';
-import type { Duration } from './rig/time.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import type { Fleet } from './rig/fleet.ts';
+import { controller, type Site } from './rig/ingress.ts';
+import type { Duration } from './rig/time.ts';
 
 function startBlog(site: Partial<Site>, callers: readonly string[] = []): Promise<MadeUpCluster> {
   return MadeUpCluster.start({ settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '3m' }, (cluster) => {

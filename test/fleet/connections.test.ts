@@ -1,12 +1,12 @@
 /** Faults behind Unix sockets, and waits in containers and pods. The only configuration is one check. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { ServiceSpec } from './rig/service.js';
-import { trailOf, unexaminedOf } from './rig/trail.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { ServiceSpec } from './rig/service.ts';
+import { trailOf, unexaminedOf } from './rig/trail.ts';
 
 const mariadb: ServiceSpec = { name: 'mariadb', uid: 104, ports: [3_306], socket: '/run/mariadb/mariadb.sock' };
 const php: ServiceSpec = { name: 'php8.2-fpm', uid: 33, socket: '/run/php/php8.2-fpm.sock' };

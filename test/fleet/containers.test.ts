@@ -1,8 +1,8 @@
 /** Containers are services. The engine of these stories repeats the answers of a real Docker engine. */
 import { expect, it } from 'vitest';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import type { Machine } from './rig/machine.js';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import type { Machine } from './rig/machine.ts';
 
 const access = { STARLING_DOCKER: 'unix:///run/starling-docker/docker.sock' };
 

@@ -1,8 +1,8 @@
 /** The Grafana dashboard against one scrape of /metrics/network, which is the scrape that the manual begins with. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 interface Dashboard {
   readonly panels: readonly {

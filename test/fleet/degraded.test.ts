@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 /** Starts three hosts that check a shop on host-3. A check needs five minutes to learn the usual duration. */
 function startShop(warmUp: '1m' | '6m'): Promise<Fleet> {

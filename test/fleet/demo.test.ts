@@ -1,9 +1,9 @@
 /** The story of the demo in virtual time: its database hangs as soon as the demo invites that, or sooner, and hangs again. */
 import { learningSeconds } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import type { MachineSpec } from './rig/machine.js';
-import type { Duration } from './rig/time.js';
+import { Fleet } from './rig/fleet.ts';
+import type { MachineSpec } from './rig/machine.ts';
+import type { Duration } from './rig/time.ts';
 
 const shop = [
   { name: 'shop', node: 'node-2', port: 8_800, needs: ['app-1', 'app-2'], balances: ['node-3:8000', 'node-4:8000'] },

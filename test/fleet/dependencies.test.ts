@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto';
 import type { GraphResponse } from '@starling/contract';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runsEverything } from '../support/repetitions.js';
-import { runCommand } from './rig/command-line.js';
-import { Fleet, type FleetSpec } from './rig/fleet.js';
-import { application, nginx, postgresql, redis, shop, shopChecks } from './rig/layouts.js';
-import type { Machine, MachineSpec } from './rig/machine.js';
-import type { ServiceSpec } from './rig/service.js';
-import { FleetTransport } from './rig/transport.js';
+import { runsEverything } from '../support/repetitions.ts';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet, type FleetSpec } from './rig/fleet.ts';
+import { application, nginx, postgresql, redis, shop, shopChecks } from './rig/layouts.ts';
+import type { Machine, MachineSpec } from './rig/machine.ts';
+import type { ServiceSpec } from './rig/service.ts';
+import { FleetTransport } from './rig/transport.ts';
 
 const warmUp = '5m';
 const worker: ServiceSpec = { name: 'worker', uid: 35, calls: ['db-1:6379'] };

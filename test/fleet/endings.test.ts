@@ -1,9 +1,9 @@
 /** A service that was stopped on request gets the grace of a reboot, and a service that ended by itself gets none. */
 import { expect, it } from 'vitest';
-import { skipCalmTime } from './rig/calm-time.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import type { Service } from './rig/service.js';
+import { skipCalmTime } from './rig/calm-time.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import type { Service } from './rig/service.ts';
 
 const wiki = { name: 'wiki', ports: [8_080], startup: '20s' } as const;
 const policy = { checks: { wiki: { url: 'http://host-2:8080/' } } };

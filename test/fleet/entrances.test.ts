@@ -1,14 +1,14 @@
 /** Harm to visitors is seen without a check, with all default times, and ordinary work on entrances stays silent. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { votesKind } from '../../services/monitor/src/traffic/checks/record.js';
-import { Driver } from '../../services/network/src/driver/driver.js';
-import { MadeUpCluster } from './rig/cluster.js';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { application, nginx, redis } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { Duration } from './rig/time.js';
+import { votesKind } from '../../services/monitor/src/traffic/checks/record.ts';
+import { Driver } from '../../services/network/src/driver/driver.ts';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { application, nginx, redis } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { Duration } from './rig/time.ts';
 
 const notifying = { STARLING_ENTRANCES: 'notify' };
 

@@ -1,13 +1,13 @@
 /** Services that run, but keep their clients waiting or answer with errors. The only configuration is one check. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { describeIncidentTitle, incidentIdOfFinding } from '@starling/contract';
-import { plantedSecrets } from '../../services/monitor/src/traffic/examination/secrets.fixture.js';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { application, nginx, postgresql, redis } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { FleetTransport } from './rig/transport.js';
-import { trailOf, unexaminedOf } from './rig/trail.js';
+import { plantedSecrets } from '../../services/monitor/src/traffic/examination/secrets.fixture.ts';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, nginx, postgresql, redis } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { FleetTransport } from './rig/transport.ts';
+import { trailOf, unexaminedOf } from './rig/trail.ts';
 
 const database = { ...postgresql, name: 'postgresql' };
 

@@ -3,13 +3,13 @@
  * STARLING_TEST_WITHOUT switches an exception off.
  */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import type { ServiceSpec } from './rig/service.js';
-import { clusterScenarioOf } from './search/cluster/generator.js';
-import { expectRightAnswers } from './search/expect.js';
-import { scenarioOf } from './search/generator.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import type { ServiceSpec } from './rig/service.ts';
+import { clusterScenarioOf } from './search/cluster/generator.ts';
+import { expectRightAnswers } from './search/expect.ts';
+import { scenarioOf } from './search/generator.ts';
 import { incidentLabelOf } from '@starling/contract';
 
 const app: ServiceSpec = { name: 'app', ports: [80], calls: ['host-3:5432'] };

@@ -1,10 +1,10 @@
 /** An expired certificate ends the gossip, but not the watching. */
 import { expect } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import type { Fleet, FleetSpec } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import { story } from './rig/story.js';
-import { type Duration, epochMs, toMs } from './rig/time.js';
+import { runCommand } from './rig/command-line.ts';
+import type { Fleet, FleetSpec } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import { story } from './rig/story.ts';
+import { type Duration, epochMs, toMs } from './rig/time.ts';
 
 /** Only host-1 sends, so that each message has one possible author. The shop runs on host-1. */
 function network(count: number): FleetSpec {

@@ -1,9 +1,9 @@
 /** What a user of release 0.5.0 has written with the name of an entrance keeps matching that entrance. */
 import { expect, it } from 'vitest';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify' };
 

@@ -3,10 +3,10 @@
  * within half an hour. week/whole-week.test.ts has the week. STARLING_TEST_FLEET_SEED chooses other acts and times.
  */
 import { expect, it } from 'vitest';
-import { acts } from './week/acts.js';
-import { clusterActs, startCluster } from './week/cluster-acts.js';
-import { Administration } from './week/generator.js';
-import { startSite } from './week/site.js';
+import { acts } from './week/acts.ts';
+import { clusterActs, startCluster } from './week/cluster-acts.ts';
+import { Administration } from './week/generator.ts';
+import { startSite } from './week/site.ts';
 
 const seed = Number(process.env['STARLING_TEST_FLEET_SEED'] ?? 1);
 

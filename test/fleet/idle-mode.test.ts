@@ -1,9 +1,9 @@
 /** A network that nobody looks at saves CPU time, and still reports every fault. */
 import { expect } from 'vitest';
-import { sumOfMetric } from '../support/exposition.js';
-import type { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import { story } from './rig/story.js';
+import { sumOfMetric } from '../support/exposition.ts';
+import type { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import { story } from './rig/story.ts';
 
 async function scrape(fleet: Fleet, from: string, name: string, labels = ''): Promise<number> {
   return sumOfMetric(await fleet.metrics(from), name, labels);

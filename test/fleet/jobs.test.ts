@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { readJobCall } from '../../services/cli/src/jobs/job-options.js';
-import { formatJobState, withEnd, withStart } from '../../services/cli/src/jobs/job-state.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import { textFileFolder } from './rig/node.js';
+import { readJobCall } from '../../services/cli/src/jobs/job-options.ts';
+import { formatJobState, withEnd, withStart } from '../../services/cli/src/jobs/job-state.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import { textFileFolder } from './rig/node.ts';
 
 it('a job that a power cut has killed is one message, although it becomes overdue and its node restarts', async () => {
   const fleet = await Fleet.start({ machines: hosts(3), settings: { STARLING_TEXTFILES: textFileFolder } });

@@ -2,13 +2,13 @@
 import { expect, it } from 'vitest';
 import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import { packSuccessor, policyEntryKey, policyKind } from '@starling/monitor/policy';
-import { encodeRevocations, revocationsKind } from '../../services/telemetry/src/members/revocations/record.js';
-import { cluster } from '../protocol/simulator/src/toy-crypto.js';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { createKey, type Key } from './rig/keys.js';
-import { hosts, nginx } from './rig/layouts.js';
-import { epochMs, toMs } from './rig/time.js';
+import { encodeRevocations, revocationsKind } from '../../services/telemetry/src/members/revocations/record.ts';
+import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { createKey, type Key } from './rig/keys.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import { epochMs, toMs } from './rig/time.ts';
 
 const checking = (...names: string[]): string =>
   JSON.stringify({ checks: Object.fromEntries(names.map((name) => [name, 'http://host-1/'])) });

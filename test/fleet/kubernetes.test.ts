@@ -1,10 +1,10 @@
 /** The faults and the ordinary acts of a Kubernetes cluster of three machines, with all default times. */
 import type { WorkloadsResponse } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { chooseCircumstance, playFault } from './rig/circumstances.js';
-import { expectToldUnderStalls } from './rig/starvation.js';
-import { MadeUpCluster, type PodFault } from './rig/cluster.js';
-import type { Duration } from './rig/time.js';
+import { chooseCircumstance, playFault } from './rig/circumstances.ts';
+import { expectToldUnderStalls } from './rig/starvation.ts';
+import { MadeUpCluster, type PodFault } from './rig/cluster.ts';
+import type { Duration } from './rig/time.ts';
 
 type Act = (cluster: MadeUpCluster) => unknown;
 

@@ -1,7 +1,7 @@
 /** The availability of a lone host's own site across a crash of its node, and across the time between two boots. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 const sites = {
   'a check of its name': { policy: { checks: { shop: { url: 'http://host-1/', every: '10s' } } } },

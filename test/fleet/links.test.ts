@@ -2,11 +2,11 @@
 import { type EntrySigner, signEntry } from '@starling/gossip/format';
 import { pageAddressCodec, pageEntryKey, pageKind } from '@starling/monitor/alerting/notifications/page-record';
 import { expect, it } from 'vitest';
-import { cluster } from '../protocol/simulator/src/toy-crypto.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import { epochMs } from './rig/time.js';
-import { createKey } from './rig/keys.js';
+import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import { epochMs } from './rig/time.ts';
+import { createKey } from './rig/keys.ts';
 
 it('a sender that was absent links to the address that the operator has signed, and to no other', async () => {
   const settings = { STARLING_NOTIFY_PAGE_URL: 'http://old.example/' };

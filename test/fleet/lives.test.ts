@@ -2,11 +2,11 @@
 import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/telemetry/members/seeds/record';
 import { signEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { cluster } from '../protocol/simulator/src/toy-crypto.js';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import { epochMs, toMs } from './rig/time.js';
+import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import { epochMs, toMs } from './rig/time.ts';
 
 const causesAt = (fleet: Fleet, name: string): string[] => fleet.findings(name).map(({ cause }) => cause);
 

@@ -1,10 +1,10 @@
 /** Faults of WordPress behind a Unix socket, with the lines that the real programs have logged about them. */
 import { expect, it } from 'vitest';
-import { realLines } from '../../services/monitor/src/traffic/examination/real-lines.fixture.js';
-import { systemError } from './rig/file-tree.js';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
+import { realLines } from '../../services/monitor/src/traffic/examination/real-lines.fixture.ts';
+import { systemError } from './rig/file-tree.ts';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
 
 const errorLog = '/var/log/nginx/error.log';
 

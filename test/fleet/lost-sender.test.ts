@@ -1,8 +1,8 @@
 /** The only sender dies after an alert, and the next sender ends that alert. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import type { Service } from './rig/service.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import type { Service } from './rig/service.ts';
 
 /** By default, the closed port is the cause, and the check is its victim. */
 async function loseSender(breakShop: (service: Service) => unknown = (service) => service.exit(1)) {

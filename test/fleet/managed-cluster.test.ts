@@ -1,12 +1,12 @@
 /** What happens to a real cluster sooner or later: cert-manager is down, and the provider replaces all machines. */
 import { expect, it } from 'vitest';
-import { runsEverything } from '../support/repetitions.js';
-import { MadeUpCluster } from './rig/cluster.js';
-import { ControllerCounts } from './rig/controller-counts.js';
-import { controller } from './rig/ingress.js';
-import { addMachine, replaceMachine } from './rig/node-pool.js';
-import { Story } from './rig/story.js';
-import { epochMs, toMs } from './rig/time.js';
+import { runsEverything } from '../support/repetitions.ts';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { ControllerCounts } from './rig/controller-counts.ts';
+import { controller } from './rig/ingress.ts';
+import { addMachine, replaceMachine } from './rig/node-pool.ts';
+import { Story } from './rig/story.ts';
+import { epochMs, toMs } from './rig/time.ts';
 
 it('certificates that cert-manager does not renew are one incident, before and after they expire', async () => {
   // The warnings begin after 5, 6 and 7 minutes, become critical 3 minutes later, and the certificates last 2 more.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
+import { MadeUpCluster } from './rig/cluster.ts';
 
 it('the requests of six nodes stay within their limits while 200 workloads are dead', async () => {
   const cluster = await MadeUpCluster.start({ machineCount: 6, warmUp: '1m' });

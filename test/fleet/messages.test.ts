@@ -1,8 +1,8 @@
 /** What people know after any sequence of outages, and while senders and hosts come and go. */
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { isThorough } from '../support/repetitions.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 /** The manual promises that the last message says "failing" after an outage has lasted this long. */
 const trueWhileDownMs = 150_000;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { application, postgresql } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
+import { Fleet } from './rig/fleet.ts';
+import { application, postgresql } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
 
 it('on hosts without ss, the users of the sockets name the units at both ends of an edge', async () => {
   const prepare = (machine: Machine): void => void machine.programs.delete('ss');

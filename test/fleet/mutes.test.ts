@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
-import { cluster } from '../protocol/simulator/src/toy-crypto.js';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.ts';
+import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 it('a muted service stays visible and silent, and is still named as the cause of a failing check', async () => {
   const folder = new OperatorFolder(mkdtempSync(join(tmpdir(), 'starling-mutes-')));

@@ -1,7 +1,7 @@
 /** A fault of the network whose location changes while the fault lasts. */
 import { expect } from 'vitest';
-import { hosts } from './rig/layouts.js';
-import { story } from './rig/story.js';
+import { hosts } from './rig/layouts.ts';
+import { story } from './rig/story.ts';
 
 /** Two senders can date a start some seconds apart, and would then give one incident two ids. */
 const machines = hosts(5, (number) => ({ isSender: number === 1 }));

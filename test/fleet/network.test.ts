@@ -1,7 +1,7 @@
 /** Faults of the network between the machines. test/hosts/incidents stages loss and a small MTU on real interfaces. */
 import { expect } from 'vitest';
-import { hosts } from './rig/layouts.js';
-import { type Story, story } from './rig/story.js';
+import { hosts } from './rig/layouts.ts';
+import { type Story, story } from './rig/story.ts';
 
 const zoneA = ['host-1', 'host-2', 'host-3'];
 const zoneB = ['host-4', 'host-5', 'host-6'];

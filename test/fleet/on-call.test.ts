@@ -1,7 +1,7 @@
 /** Routes, reminders, acknowledgements and windows, with three senders of which one dies. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 const addresses = 'slack:http://chat.example/,pager=ntfy:http://pager.example/topic';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, shop } from './rig/layouts.js';
-import { siteChecks } from './week/site.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, shop } from './rig/layouts.ts';
+import { siteChecks } from './week/site.ts';
 
 it('a killed service is announced once, and resolved once', async () => {
   const fleet = await Fleet.start(shop({ warmUp: '2m' }));

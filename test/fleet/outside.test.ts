@@ -3,8 +3,8 @@ import { signEntry } from '@starling/gossip/format';
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { packPolicy, policyEntryKey, policyKind } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { podsOf, publicHost, shopCluster } from './rig/places.js';
+import { Fleet } from './rig/fleet.ts';
+import { podsOf, publicHost, shopCluster } from './rig/places.ts';
 
 const consentingHost = publicHost('vps', { settings: { STARLING_PUBLIC_SITES: 'true' } });
 const failure = { status: 0, durationMs: 1, certificate: null };

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { withValues } from './rig/debian.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
+import { withValues } from './rig/debian.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
 
 async function stall(fleet: Fleet, seconds: readonly number[]) {
   for (const duration of seconds) {

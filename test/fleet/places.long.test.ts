@@ -1,8 +1,8 @@
 /** Two Kubernetes clusters with equal names of machines and sites, and the slower stories of places.test.ts. */
 import { describe, expect, it } from 'vitest';
-import { disturbNodes } from './rig/circumstances.js';
-import { Fleet } from './rig/fleet.js';
-import { branch, podsOf, publicHost, shopCluster } from './rig/places.js';
+import { disturbNodes } from './rig/circumstances.ts';
+import { Fleet } from './rig/fleet.ts';
+import { branch, podsOf, publicHost, shopCluster } from './rig/places.ts';
 
 describe('two clusters with the same machines, workloads and sites', () => {
   async function start() {

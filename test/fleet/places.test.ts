@@ -1,7 +1,7 @@
 /** A cluster, a zone or a branch behind a router is lost, or the machine through which the others are heard. */
 import { describe, expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { branch, podsOf, publicHost, shopCluster } from './rig/places.js';
+import { Fleet } from './rig/fleet.ts';
+import { branch, podsOf, publicHost, shopCluster } from './rig/places.ts';
 
 const matching = (...patterns: RegExp[]): unknown[] => patterns.map((pattern) => expect.stringMatching(pattern));
 

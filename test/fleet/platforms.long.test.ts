@@ -1,11 +1,11 @@
 /** On each platform of rig/platforms.ts, a healthy day is silent, and a broken site and a dead machine are each told once. */
 import { expect, it } from 'vitest';
-import { skipCalmTime } from './rig/calm-time.js';
-import { MadeUpCluster } from './rig/cluster.js';
-import { ControllerCounts } from './rig/controller-counts.js';
-import type { Machine } from './rig/machine.js';
-import { replaceMachine } from './rig/node-pool.js';
-import { platforms, prepareCluster, prepareMachine } from './rig/platforms.js';
+import { skipCalmTime } from './rig/calm-time.ts';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { ControllerCounts } from './rig/controller-counts.ts';
+import type { Machine } from './rig/machine.ts';
+import { replaceMachine } from './rig/node-pool.ts';
+import { platforms, prepareCluster, prepareMachine } from './rig/platforms.ts';
 
 const gapReasons = ['part-unseen', 'router-blocked', 'site-router-unknown', 'site-unread-kind'];
 

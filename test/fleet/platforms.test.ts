@@ -1,11 +1,11 @@
 /** Parts of a cluster that differ from the usual parts send no message. platforms.long.test.ts plays whole platforms. */
 import { expect, it } from 'vitest';
-import { runsEverything } from '../support/repetitions.js';
-import { MadeUpCluster } from './rig/cluster.js';
-import { ControllerCounts } from './rig/controller-counts.js';
-import { controller, type FirewallOutcome, type Site } from './rig/ingress.js';
-import { Story } from './rig/story.js';
-import type { Duration } from './rig/time.js';
+import { runsEverything } from '../support/repetitions.ts';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { ControllerCounts } from './rig/controller-counts.ts';
+import { controller, type FirewallOutcome, type Site } from './rig/ingress.ts';
+import { Story } from './rig/story.ts';
+import type { Duration } from './rig/time.ts';
 
 type Prepare = (cluster: MadeUpCluster) => unknown;
 

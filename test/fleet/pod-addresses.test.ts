@@ -1,6 +1,6 @@
 /** The sockets of the callers show the address of a pod, as they do where Cilium replaces kube-proxy. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
+import { MadeUpCluster } from './rig/cluster.ts';
 
 it('the edge to a pod with two Services leads to its workload, whose crash is then the cause', async () => {
   const cluster = await MadeUpCluster.start({ warmUp: '190s' }, (prepared) => {

@@ -1,12 +1,12 @@
 /** The numbers of programs that embed the network, as a chat, Prometheus and the command line show them. */
 import { Counter, Gauge, Registry } from 'prom-client';
 import { expect } from 'vitest';
-import { adoptionsOf } from '../../services/monitor/src/core/rules/programs/adoptions.js';
-import type { Network } from '../../services/network/src/library/api.js';
-import type { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import type { Machine, MachineSpec } from './rig/machine.js';
-import { story } from './rig/story.js';
+import { adoptionsOf } from '../../services/monitor/src/core/rules/programs/adoptions.ts';
+import type { Network } from '../../services/network/src/library/api.ts';
+import type { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import type { Machine, MachineSpec } from './rig/machine.ts';
+import { story } from './rig/story.ts';
 
 const queueRule = { metric: 'queue_length', above: 100, text: '{value} jobs wait' };
 const policy = { rules: { 'queue-long': queueRule } };

@@ -1,9 +1,9 @@
 /** What programs that embed the network know about members and their values, while members come and go. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Driver } from '../../services/network/src/driver/driver.js';
-import type { Network } from '../../services/network/src/library/api.js';
-import { Fleet } from './rig/fleet.js';
-import type { MachineSpec } from './rig/machine.js';
+import { Driver } from '../../services/network/src/driver/driver.ts';
+import type { Network } from '../../services/network/src/library/api.ts';
+import { Fleet } from './rig/fleet.ts';
+import type { MachineSpec } from './rig/machine.ts';
 
 const program = (name: string, settings: Record<string, string> = {}): MachineSpec => ({
   name,

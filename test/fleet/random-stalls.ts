@@ -1,8 +1,8 @@
 /** A short random story: some nodes of a small fleet keep stalling, and one machine loses its power. */
 import { pickMany, seededRandom } from '@starling/gossip';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import { starve } from './rig/starvation.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import { starve } from './rig/starvation.ts';
 
 /** The longest time from a death to its message under stalls of up to 20 s (docs/reference/performance.md). */
 export const maxDeathMessageMs = 200_000;

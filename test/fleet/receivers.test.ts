@@ -1,7 +1,7 @@
 /** Every receiver gets every alert and its end, and looking after Starling sends nothing. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 const addresses = 'slack:http://chat.example/,pager=slack:http://pager.example/';
 const hourMs = 3_600_000;

@@ -1,16 +1,16 @@
 /** A rise of client errors or redirects is a warning if it begins with a change on the site's path. */
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { runCommand } from './rig/command-line.js';
-import { ControllerCounts } from './rig/controller-counts.js';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { application, nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { countRequests, type SiteTraffic } from './rig/router.js';
-import { type Duration, epochMs } from './rig/time.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { runCommand } from './rig/command-line.ts';
+import { ControllerCounts } from './rig/controller-counts.ts';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { application, nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { countRequests, type SiteTraffic } from './rig/router.ts';
+import { type Duration, epochMs } from './rig/time.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' };
 

@@ -1,14 +1,14 @@
 /** The remedies of `starling doctor` close its gaps, and the first message, `status` and `doctor` agree on their number. */
 import { expect, it } from 'vitest';
-import { argumentsOf, stepsIn } from '../support/printed-commands.js';
-import { policyFileError } from '../../services/cli/src/policy/applying.js';
-import { MadeUpCluster } from './rig/cluster.js';
-import { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { countRequests } from './rig/router.js';
-import { Story } from './rig/story.js';
+import { argumentsOf, stepsIn } from '../support/printed-commands.ts';
+import { policyFileError } from '../../services/cli/src/policy/applying.ts';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { countRequests } from './rig/router.ts';
+import { Story } from './rig/story.ts';
 
 const nothingLeft = /\nEverything is watched\..*\n$/;
 

@@ -1,9 +1,9 @@
 /** Pods and programs that are replicas: they come and go, hang, and die with their machine. */
 import { expect, it } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import type { MachineSpec } from './rig/machine.js';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import type { MachineSpec } from './rig/machine.ts';
 
 const matching = (...patterns: RegExp[]): unknown[] => patterns.map((pattern) => expect.stringMatching(pattern));
 

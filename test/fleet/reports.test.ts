@@ -1,8 +1,8 @@
 /** The report of an incident: what it tells, that every node has it, and that it outlasts restarts. */
 import { expect, it } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { application, nginx, redis } from './rig/layouts.js';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, nginx, redis } from './rig/layouts.ts';
 
 const person = { name: 'Kim', source: 'proxy' } as const;
 

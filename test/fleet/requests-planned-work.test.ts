@@ -1,13 +1,13 @@
 /** Real requests page nobody for work that the probes excuse, and such an excuse hides no other fault. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { ControllerCounts } from './rig/controller-counts.js';
-import { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { application, nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { countRequests, type SiteTraffic } from './rig/router.js';
-import type { Duration } from './rig/time.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { ControllerCounts } from './rig/controller-counts.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { application, nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { countRequests, type SiteTraffic } from './rig/router.ts';
+import type { Duration } from './rig/time.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true', STARLING_ANNOUNCE_SILENCES: 'false' };
 

@@ -1,14 +1,14 @@
 /** The real requests of sites show the faults that spare the front page. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { runCommand } from './rig/command-line.js';
-import { ControllerCounts } from './rig/controller-counts.js';
-import { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { countRequests, type SiteTraffic } from './rig/router.js';
-import type { Duration } from './rig/time.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { runCommand } from './rig/command-line.ts';
+import { ControllerCounts } from './rig/controller-counts.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { countRequests, type SiteTraffic } from './rig/router.ts';
+import type { Duration } from './rig/time.ts';
 
 async function expectTexts(fleet: Fleet, duration: Duration, ...patterns: RegExp[]): Promise<void> {
   await fleet.run(duration);

@@ -1,8 +1,8 @@
 /** "Resolved" needs a good observation of the harm. The end of a finding, of a watch or of a node's run is none. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { Fleet } from './rig/fleet.js';
-import { application, hosts, postgresql } from './rig/layouts.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, hosts, postgresql } from './rig/layouts.ts';
 
 const resolved = expect.stringMatching(/^Resolved/) as unknown;
 

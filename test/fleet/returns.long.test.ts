@@ -1,9 +1,9 @@
 /** A hanging database that returns after a long pause, that keeps returning, and that hangs while no node runs. */
 import { expect, it } from 'vitest';
-import { playFault } from './rig/circumstances.js';
-import { EndedIncidents } from './rig/ended-incidents.js';
-import { Fleet } from './rig/fleet.js';
-import { application, nginx, postgresql } from './rig/layouts.js';
+import { playFault } from './rig/circumstances.ts';
+import { EndedIncidents } from './rig/ended-incidents.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, nginx, postgresql } from './rig/layouts.ts';
 
 const explained = /^Critical: shop is down.*\n1\. postgresql .*on db-1 keeps its clients waiting/;
 

@@ -1,9 +1,9 @@
 /** No logic reads a sentence, so a user can reword every rule. */
 import { groupByIncident } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { defaultRules } from '../../services/monitor/src/core/rules/rules.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
+import { defaultRules } from '../../services/monitor/src/core/rules/rules.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
 
 const services = [
   [{ name: 'nfs-server', ports: [2_049] }],

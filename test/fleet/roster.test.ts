@@ -2,13 +2,13 @@
 import { expect } from 'vitest';
 import { encodeRevocations, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { signEntry } from '@starling/gossip/format';
-import { cluster } from '../protocol/simulator/src/toy-crypto.js';
-import type { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { textFileFolder } from './rig/node.js';
-import { story } from './rig/story.js';
-import { epochMs, toMs } from './rig/time.js';
+import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
+import type { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { textFileFolder } from './rig/node.ts';
+import { story } from './rig/story.ts';
+import { epochMs, toMs } from './rig/time.ts';
 
 const twoSenders = (count: number) => hosts(count, (number) => ({ isSender: number <= 2 }));
 const untrusted = /Critical: host-3 is missing.*its certificate is no longer trusted/;

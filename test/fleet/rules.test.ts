@@ -1,10 +1,10 @@
 /** Findings of rules: their messages, their start, and their entries in the incident log. */
 import { expect } from 'vitest';
-import { hosts } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { textFileFolder } from './rig/node.js';
-import { story } from './rig/story.js';
-import { toMs } from './rig/time.js';
+import { hosts } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { textFileFolder } from './rig/node.ts';
+import { story } from './rig/story.ts';
+import { toMs } from './rig/time.ts';
 
 const queueRule = { metric: 'queue', above: 1, optional: true, text: 'The queue is full' };
 const withQueueRule = { machines: hosts(3), policy: { rules: { 'queue-full': queueRule } } };

@@ -1,11 +1,11 @@
 /** A node that was away tells the same past as its peers, and a later decision changes no earlier moment. */
 import type { IncidentInfo } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { Fleet, type FleetSpec } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { differingPasts } from './rig/pasts.js';
-import { epochMs } from './rig/time.js';
+import { Fleet, type FleetSpec } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { differingPasts } from './rig/pasts.ts';
+import { epochMs } from './rig/time.ts';
 
 /** The probes of the shop come every 3 s, so every date must be this close to the truth. */
 const toleranceMs = 10_000;

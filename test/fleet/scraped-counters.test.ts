@@ -1,7 +1,7 @@
 /** The counters of /metrics/network, as a Prometheus behind a load balancer gets them. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
 
 interface Point {
   readonly atMs: number;

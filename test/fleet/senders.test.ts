@@ -1,8 +1,8 @@
 /** The network loses its senders, and says so while one of them can still speak. */
 import { expect, it } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 const chat = 'slack:http://chat.example/';
 const tooFew = /^Warning: Starling has only one sender left.*host-\d.*starling invite NAME --sender/s;

@@ -1,10 +1,10 @@
 /** Any node charts the services of all machines, and says which machines are missing. */
 import { expect, it } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import { textFileFolder } from './rig/node.js';
-import { story } from './rig/story.js';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import { textFileFolder } from './rig/node.ts';
+import { story } from './rig/story.ts';
 
 const memory = { metric: 'starling.service.memory.usage', by: 'service', filter: 'service=indexer', from: '10m' };
 

@@ -1,12 +1,12 @@
 /** Plants root faults under a shop of three tiers, amid unrelated changes, and reads the messages that people get. */
 import { describeFinding } from '@starling/contract';
 import { expect } from 'vitest';
-import { chooseCircumstance, playFault } from './rig/circumstances.js';
-import { expectToldUnderStalls } from './rig/starvation.js';
-import { Fleet } from './rig/fleet.js';
-import { scheduleJob } from './rig/jobs.js';
-import { shop, shopChecks } from './rig/layouts.js';
-import type { Service } from './rig/service.js';
+import { chooseCircumstance, playFault } from './rig/circumstances.ts';
+import { expectToldUnderStalls } from './rig/starvation.ts';
+import { Fleet } from './rig/fleet.ts';
+import { scheduleJob } from './rig/jobs.ts';
+import { shop, shopChecks } from './rig/layouts.ts';
+import type { Service } from './rig/service.ts';
 
 export interface Fault {
   readonly name: string;

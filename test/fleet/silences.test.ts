@@ -1,8 +1,8 @@
 /** A silence outlives the host that took it, and a restart of the sender. */
 import { expect, it } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 const addresses = 'slack:http://chat.example/,alertmanager:http://alerts.example/';
 

@@ -1,10 +1,10 @@
 /** Faults of the field trial whose cause once came late or apart from the site. A check and an entrance give one cause. */
 import { describe, expect, it } from 'vitest';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { application, nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { ServiceSpec } from './rig/service.js';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { application, nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { ServiceSpec } from './rig/service.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify' };
 const apache: ServiceSpec = { name: 'apache2', uid: 33, ports: [80] };

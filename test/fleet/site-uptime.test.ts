@@ -1,7 +1,7 @@
 /** The state and the uptime of a site follow the presence of its machines. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
 
 async function startFleet(): Promise<Fleet> {
   const machines = [

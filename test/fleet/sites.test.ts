@@ -1,7 +1,7 @@
 /** A site at home hangs on one line, and a public host watches the site. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import type { Machine } from './rig/machine.js';
+import { Fleet } from './rig/fleet.ts';
+import type { Machine } from './rig/machine.ts';
 
 const home = ['nas', 'pi'];
 

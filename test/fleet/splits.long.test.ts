@@ -1,9 +1,9 @@
 /** Further splits, whose messages and uptimes are compared with the truth (splits.test.ts). */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import { branch, podsOf, publicHost, shopCluster } from './rig/places.js';
-import { checkOf, consent, expectDowntime, watchCluster } from './rig/splits.js';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import { branch, podsOf, publicHost, shopCluster } from './rig/places.ts';
+import { checkOf, consent, expectDowntime, watchCluster } from './rig/splits.ts';
 
 it('a cluster whose line is cut is one incident, and its pods take over the downtime that the host has seen', async () => {
   const { fleet } = await watchCluster(consent, { checks: { public: 'http://shop.test' } });

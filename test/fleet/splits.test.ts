@@ -1,8 +1,8 @@
 /** The network splits, or a whole cluster loses its power. The messages and the uptimes are compared with the truth. */
 import { expect, it } from 'vitest';
-import { checkOf, consent, expectDowntime, watchCluster } from './rig/splits.js';
-import { Fleet } from './rig/fleet.js';
-import { branch, publicHost } from './rig/places.js';
+import { checkOf, consent, expectDowntime, watchCluster } from './rig/splits.ts';
+import { Fleet } from './rig/fleet.ts';
+import { branch, publicHost } from './rig/places.ts';
 
 it('a cluster without power has a site that is down, and the outage counts on every node afterwards', async () => {
   const { west, fleet } = await watchCluster({}, { checks: { public: 'http://shop.test' } });

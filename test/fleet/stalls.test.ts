@@ -1,11 +1,11 @@
 /** Deaths while nodes stall. overload.test.ts has the stories of the finding `overloaded`. */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
-import { maxDeathMessageMs, playRandomStalls } from './random-stalls.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import { starve } from './rig/starvation.js';
+import { isThorough } from '../support/repetitions.ts';
+import { maxDeathMessageMs, playRandomStalls } from './random-stalls.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import { starve } from './rig/starvation.ts';
 
 it('a death is told while all nodes stall for 1.5 s of every 2.2 s, and so is their overload', async () => {
   const fleet = await Fleet.start({ machines: hosts(3), warmUp: '30s' });

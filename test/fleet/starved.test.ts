@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { starve } from './rig/starvation.js';
+import { Fleet } from './rig/fleet.ts';
+import { starve } from './rig/starvation.ts';
 
 it('starved machines are one incident, beside which a dead database leads its own message', async () => {
   const fleet = await Fleet.start({

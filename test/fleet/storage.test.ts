@@ -1,9 +1,9 @@
 /** Faults of storage and limits of the kernel, replayed from the files that a real kernel showed during each fault. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
 
 type Files = Readonly<Record<string, string>>;
 

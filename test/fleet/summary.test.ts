@@ -1,9 +1,9 @@
 /** One answer to "what happened last night?", which admits the times without data. */
 import { summarySentenceOf } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { runCommand } from './rig/command-line.js';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { runCommand } from './rig/command-line.ts';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 it('a summary lists an outage, a change and a reboot, and calls no time quiet in which its node did not run', async () => {
   const fleet = await Fleet.start({

@@ -1,8 +1,8 @@
 /** Teams that share a Kubernetes cluster each get their own outages, whatever owns their pods. */
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import type { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import type { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
 
 const teams = ['blog', 'data', 'wiki'] as const;
 

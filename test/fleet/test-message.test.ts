@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
 
 it('a critical test message is sent right after an ordinary one, and a repetition says that nothing was sent', async () => {
   const fleet = await Fleet.start({ machines: hosts(2), warmUp: '10s' });

@@ -1,8 +1,8 @@
 /** The series of text files on a node's own `/metrics`, in its rules, and in the gossip. */
 import { expect } from 'vitest';
-import { hosts } from './rig/layouts.js';
-import { textFileFolder } from './rig/node.js';
-import { story } from './rig/story.js';
+import { hosts } from './rig/layouts.ts';
+import { textFileFolder } from './rig/node.ts';
+import { story } from './rig/story.ts';
 
 const lines = [
   'balance_euros 123456.78',

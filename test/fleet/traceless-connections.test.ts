@@ -1,7 +1,7 @@
 /** A site whose application uses a mail server over connections that leave no trace, so that no edge is known in advance. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
 
 function startWebmail(): Promise<Fleet> {
   return Fleet.start({

@@ -1,7 +1,7 @@
 /** Two unrelated faults that begin together stay two incidents. */
 import { it } from 'vitest';
-import { runsEverything } from '../support/repetitions.js';
-import { expectOneMessageEach, firstSeed, otherFaults, shopFaults, wideFaults } from './shop-faults.js';
+import { runsEverything } from '../support/repetitions.ts';
+import { expectOneMessageEach, firstSeed, otherFaults, shopFaults, wideFaults } from './shop-faults.ts';
 
 /** The single faults in causes.test.ts have the seeds before this seed. */
 const seedOfFirstPair = firstSeed + shopFaults.length + otherFaults.length + wideFaults.length;

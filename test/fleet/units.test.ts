@@ -1,9 +1,9 @@
 /** How systemd units end, and what people are told. */
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { ServiceSpec } from './rig/service.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { ServiceSpec } from './rig/service.ts';
 
 const shop: ServiceSpec = { name: 'shop', ports: [8_080], stopExitCode: 143 };
 

@@ -1,12 +1,12 @@
 /** A site can lose all its visitors while every process runs, and without any server error. */
 import { expect, it } from 'vitest';
-import { runsEverything } from '../support/repetitions.js';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import { countRequests } from './rig/router.js';
-import type { Duration } from './rig/time.js';
+import { runsEverything } from '../support/repetitions.ts';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import { countRequests } from './rig/router.ts';
+import type { Duration } from './rig/time.ts';
 
 async function expectTexts(fleet: Fleet, duration: Duration, ...patterns: RegExp[]): Promise<void> {
   await fleet.run(duration);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts } from './rig/layouts.ts';
 
 it('a dead uplink of all probers is one incident with one end, and one dead provider is not the uplink', async () => {
   const ports = [8_001, 8_002, 8_003];

@@ -1,10 +1,10 @@
 /** A host asks its sites as a visitor does, and its peers confirm that the ports can be reached from outside. */
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { Duration } from './rig/time.js';
+import { Fleet } from './rig/fleet.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { Duration } from './rig/time.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify' };
 

@@ -1,13 +1,13 @@
 /** Harm is what a visitor would call harm, and what an owner removes or announces on purpose pages nobody. */
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { expect, it } from 'vitest';
-import { MadeUpCluster } from './rig/cluster.js';
-import { RecordedEngine } from './rig/docker.js';
-import { Fleet } from './rig/fleet.js';
-import { controller } from './rig/ingress.js';
-import { nginx } from './rig/layouts.js';
-import type { Machine } from './rig/machine.js';
-import type { Duration } from './rig/time.js';
+import { MadeUpCluster } from './rig/cluster.ts';
+import { RecordedEngine } from './rig/docker.ts';
+import { Fleet } from './rig/fleet.ts';
+import { controller } from './rig/ingress.ts';
+import { nginx } from './rig/layouts.ts';
+import type { Machine } from './rig/machine.ts';
+import type { Duration } from './rig/time.ts';
 
 const settings = { STARLING_ENTRANCES: 'notify' };
 

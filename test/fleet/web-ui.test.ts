@@ -1,8 +1,8 @@
 /** The routes that only the web UI needs: the trace of a record, the services of the hosts, and the trial of a check. */
 import type { TraceResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { Fleet } from './rig/fleet.js';
-import { hosts, nginx } from './rig/layouts.js';
+import { Fleet } from './rig/fleet.ts';
+import { hosts, nginx } from './rig/layouts.ts';
 
 type Trace = NonNullable<TraceResponse['trace']>;
 

@@ -54,7 +54,7 @@ await build({
   root: here,
   logLevel: 'error',
   plugins: [switches],
-  ssr: { noExternal: [/^@starling\//], resolve: { conditions: ['source', 'node', 'default'] } },
+  ssr: { noExternal: [/^@starling\//] },
   build: {
     target: 'node26',
     minify: false,

@@ -6,15 +6,15 @@ import type { NodeId } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { afterEach, beforeAll, beforeEach } from 'vitest';
 import WebSocket from 'ws';
-import { startApi } from '../../services/node/src/api/api.js';
-import { NetworkState } from '../../services/telemetry/src/view/network-state.js';
-import { type IssuedLeaf, type TestAuthority, createTestAuthority } from './authority.js';
-import { FakeCore } from './fake-core.js';
-import { sendRequest } from './http-response.js';
-import { findingsOfView } from './network-view.js';
-import type { Api, ApiOptions } from '../../services/node/src/api/api-types.js';
+import { startApi } from '../../services/node/src/api/api.ts';
+import { NetworkState } from '../../services/telemetry/src/view/network-state.ts';
+import { type IssuedLeaf, type TestAuthority, createTestAuthority } from './authority.ts';
+import { FakeCore } from './fake-core.ts';
+import { sendRequest } from './http-response.ts';
+import { findingsOfView } from './network-view.ts';
+import type { Api, ApiOptions } from '../../services/node/src/api/api-types.ts';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import { monitorHandlers } from '../../services/node/src/monitor/handlers.js';
+import { monitorHandlers } from '../../services/node/src/monitor/handlers.ts';
 
 export const host = '127.0.0.1';
 /** The answering node. */

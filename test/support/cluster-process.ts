@@ -4,11 +4,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { NodesResponse } from '@starling/contract';
-import { freePorts } from '../../services/cli/src/cluster/free-ports.js';
-import { clusterPaths } from '../../services/cli/src/cluster/cluster-paths.js';
-import { defaultRules } from '../../services/monitor/src/core/rules/rules.js';
-import { runOnExit } from './run-on-exit.js';
-import { eventually } from './eventually.js';
+import { freePorts } from '../../services/cli/src/cluster/free-ports.ts';
+import { clusterPaths } from '../../services/cli/src/cluster/cluster-paths.ts';
+import { defaultRules } from '../../services/monitor/src/core/rules/rules.ts';
+import { runOnExit } from './run-on-exit.ts';
+import { eventually } from './eventually.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'services', 'cli', 'bin', 'starling.mjs');
 const startDeadlineMs = 90_000;

@@ -1,7 +1,7 @@
 /** Runs a command of `starling` inside the test process, which saves the start of Node.js and of the command line. */
 import { vi } from 'vitest';
-import { main } from '../../services/cli/src/main.js';
-import type { CommandResult } from './cluster-process.js';
+import { main } from '../../services/cli/src/main.ts';
+import type { CommandResult } from './cluster-process.ts';
 
 /** Only one command may run at a time, because the output of the whole process is captured. `node` and `gateway` need a process. */
 export async function runInProcess(args: readonly string[]): Promise<CommandResult> {

@@ -3,12 +3,12 @@
  * test tells them to. For a single core whose peers the test plays see core-rig.ts.
  */
 import type { Address, Channel, EngineEvent } from '@starling/gossip';
-import { faultFreeLinks, type LinkFaults } from '../protocol/simulator/src/link-faults.js';
-import { buildPush } from '../protocol/simulator/src/message-builders.js';
-import type { WorldOptions } from '../protocol/simulator/src/process.js';
-import type { SimulatedNode } from '../protocol/simulator/src/simulated-node.js';
-import type { Watcher } from '../protocol/simulator/src/watcher.js';
-import { World } from '../protocol/simulator/src/world.js';
+import { faultFreeLinks, type LinkFaults } from '../protocol/simulator/src/link-faults.ts';
+import { buildPush } from '../protocol/simulator/src/message-builders.ts';
+import type { WorldOptions } from '../protocol/simulator/src/process.ts';
+import type { SimulatedNode } from '../protocol/simulator/src/simulated-node.ts';
+import type { Watcher } from '../protocol/simulator/src/watcher.ts';
+import { World } from '../protocol/simulator/src/world.ts';
 
 /** A power of two, so that virtual time stays exact; small, so that several actions happen at one printed time. */
 const tickMs = 1 / 1_024;

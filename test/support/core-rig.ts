@@ -18,8 +18,8 @@ import {
   signingInput,
   toHex,
 } from '@starling/gossip';
-import { decodeMessage, encodeMessage } from '../../services/gossip/src/format/codec.js';
-import type { DigestEntry, Message, RelayedBundle, Push } from '../../services/gossip/src/format/message.js';
+import { decodeMessage, encodeMessage } from '../../services/gossip/src/format/codec.ts';
+import type { DigestEntry, Message, RelayedBundle, Push } from '../../services/gossip/src/format/message.ts';
 import {
   credentialRecord,
   descriptorRecord as simulatedDescriptorRecord,
@@ -28,9 +28,9 @@ import {
   sampleRecord as simulatedSampleRecord,
   signedBundle,
   type SignedBundleOptions,
-} from '../protocol/simulator/src/bundles.js';
-import { maxDatagramBytes } from '../protocol/simulator/src/link-faults.js';
-import { epochMs } from '../protocol/simulator/src/simulated-node.js';
+} from '../protocol/simulator/src/bundles.ts';
+import { maxDatagramBytes } from '../protocol/simulator/src/link-faults.ts';
+import { epochMs } from '../protocol/simulator/src/simulated-node.ts';
 import {
   clusterTag,
   type ToyKey,
@@ -39,7 +39,7 @@ import {
   toyKey,
   toySign,
   toyVerify,
-} from '../protocol/simulator/src/toy-crypto.js';
+} from '../protocol/simulator/src/toy-crypto.ts';
 
 export { clusterTag, credentialRecord, epochMs, maxDatagramBytes, roleKinds, type ToyKey, toyKey };
 

@@ -2,7 +2,7 @@
 import 'reflect-metadata';
 import { createPublicKey, generateKeyPairSync, randomBytes } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
-import type { IssuedLeaf } from './authority.js';
+import type { IssuedLeaf } from './authority.ts';
 
 const numberBytes = 384;
 

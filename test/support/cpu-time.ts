@@ -1,5 +1,5 @@
 /**
- * A setup file of vitest, which records the CPU time of each test file for the list that test/run.mjs prints. A worker runs
+ * A setup file of vitest, which records the CPU time of each test file for the list that test/support/vitest-step.ts prints. A worker runs
  * one file at a time, so the time of a file is the time that the worker and its ended child processes have used meanwhile.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';

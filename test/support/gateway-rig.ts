@@ -12,9 +12,9 @@ import { type Certificates, TrustedRoots } from '@starling/runtime/certificates'
 import { createLog } from '@starling/runtime';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { Access } from '../../services/gateway/src/access.js';
-import { createTestAuthority, type IssuedLeaf, type TestAuthority } from './authority.js';
-import { type HttpResponse, sendRequest } from './http-response.js';
+import type { Access } from '../../services/gateway/src/access.ts';
+import { createTestAuthority, type IssuedLeaf, type TestAuthority } from './authority.ts';
+import { type HttpResponse, sendRequest } from './http-response.ts';
 
 export const host = '127.0.0.1';
 /** Node id of `here`. */

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { createTestAuthority } from './authority.js';
+import { createTestAuthority } from './authority.ts';
 
 export interface ApiObject {
   readonly metadata: { readonly uid: string; readonly name: string; readonly [field: string]: unknown };

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import PostalMime, { type Email } from 'postal-mime';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { onTestFinished } from 'vitest';
-import type { TestAuthority } from './authority.js';
+import type { TestAuthority } from './authority.ts';
 
 export const mailModes = ['STARTTLS', 'implicit TLS', 'relay'] as const;
 export type MailMode = (typeof mailModes)[number];

@@ -2,8 +2,8 @@
 import { Findings } from '@starling/monitor/core/findings/findings';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import { statusFinders } from '@starling/monitor/status-findings';
-import { FakeCore } from './fake-core.js';
-import { NetworkState, type NetworkStateOptions } from '../../services/telemetry/src/view/network-state.js';
+import { FakeCore } from './fake-core.ts';
+import { NetworkState, type NetworkStateOptions } from '../../services/telemetry/src/view/network-state.ts';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 
 export const self: NodeId = 'aa'.repeat(32);

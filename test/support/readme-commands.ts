@@ -137,7 +137,7 @@ export const commandsRunElsewhere: readonly {
   readonly file: string;
   readonly lines: readonly string[];
 }[] = [
-  { command: 'npm test', file: '.ci/run', lines: ['npm test --silent\n'] },
+  { command: 'npm test', file: '.ci/run', lines: ['exec npm test --silent -- --gate'] },
   {
     command:
       'helm upgrade starling charts/starling --namespace starling --reset-then-reuse-values --set monitoring.enabled=true',

@@ -4,10 +4,10 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../services/cli/src/cluster/free-ports.js';
-import { createTestAuthority } from './authority.js';
-import { eventually } from './eventually.js';
-import { runOnExit } from './run-on-exit.js';
+import { freePorts } from '../../services/cli/src/cluster/free-ports.ts';
+import { createTestAuthority } from './authority.ts';
+import { eventually } from './eventually.ts';
+import { runOnExit } from './run-on-exit.ts';
 
 export const proxyLogin = { username: 'ops', password: 'correct-horse' } as const;
 

@@ -3,7 +3,7 @@
  * workload tells its fault. Only `shop/web` has kept its pod template.
  */
 import { readFileSync } from 'node:fs';
-import type { ApiObject } from './kubernetes-api.js';
+import type { ApiObject } from './kubernetes-api.ts';
 
 const objects = readFileSync(new URL('recorded-cluster.jsonl', import.meta.url), 'utf8')
   .trim()

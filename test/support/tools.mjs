@@ -1,6 +1,6 @@
 /**
- * The programs that tests need, and where they come from. Each stage in test/stages.mjs names its programs, and `npm test`
- * installs the missing programs by running this file. To install some programs by name: `node test/support/tools.mjs nginx helm4`.
+ * The programs that tests need, and where they come from. Each stage in test/stages.ts names its programs, and `npm test`
+ * installs the missing programs. To install some programs by name: `node test/support/tools.mjs nginx helm4`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
@@ -84,7 +84,7 @@ function isMissing(name) {
  * Installs the programs as far as this machine allows. A failure is printed, and only leads to skipped tests.
  * @param {readonly string[]} names
  */
-function installTools(names) {
+export function installTools(names) {
   for (const name of names) if (tools[name].conda !== undefined) fetchFromCondaForge(name, tools[name].conda);
   for (const name of names) if (tools[name].script !== undefined) buildWithGo(name, tools[name].script);
 

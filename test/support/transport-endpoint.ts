@@ -6,13 +6,13 @@ import type {
   Transport,
   TransportListener,
   TransportOptions,
-} from '../../services/network/src/transport/transport.js';
-import { openTransport } from '../../services/network/src/transport/dual-transport.js';
-import { openQuicTransport } from '../../services/network/src/transport/quic-transport.js';
-import { loadQuiche } from '../../services/network/src/transport/quiche.js';
-import { openTcpTransport } from '../../services/network/src/transport/tcp-transport.js';
-import type { IssuedLeaf, TestAuthority } from './authority.js';
-import { eventually } from './eventually.js';
+} from '../../services/network/src/transport/transport.ts';
+import { openTransport } from '../../services/network/src/transport/dual-transport.ts';
+import { openQuicTransport } from '../../services/network/src/transport/quic-transport.ts';
+import { loadQuiche } from '../../services/network/src/transport/quiche.ts';
+import { openTcpTransport } from '../../services/network/src/transport/tcp-transport.ts';
+import type { IssuedLeaf, TestAuthority } from './authority.ts';
+import { eventually } from './eventually.ts';
 
 export type OpenedConnection = Parameters<TransportListener['onOpened']>[0];
 

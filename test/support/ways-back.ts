@@ -1,15 +1,15 @@
 /** Takes the changes of one link, container or workload over the wire, and asks for their way back as a finding does. */
-import { DeclaredChanges } from '../../services/monitor/src/kubernetes/workloads/declared-changes.js';
-import { RevisionLog } from '../../services/monitor/src/kubernetes/workloads/revisions.js';
-import type { PassSeries } from '../../services/monitor/src/core/causes/subject.js';
-import type { PlacedChange } from '../../services/monitor/src/past/changes/change-types.js';
-import { changesOfObject } from '../../services/monitor/src/past/changes/cluster-changes.js';
-import { GoodProbes } from '../../services/monitor/src/past/changes/good-probes.js';
-import { type JournalEntry, journalKind } from '../../services/monitor/src/past/changes/record.js';
-import type { WayBack } from '../../services/monitor/src/past/changes/way-back-words.js';
-import { wayBackOf } from '../../services/monitor/src/past/changes/way-back.js';
-import type { ClusterWorkload } from '../../services/monitor/src/platform/kubernetes/cluster.js';
-import { type WorkloadReport, workloadsKind } from '../../services/monitor/src/records/kubernetes/workloads-record.js';
+import { DeclaredChanges } from '../../services/monitor/src/kubernetes/workloads/declared-changes.ts';
+import { RevisionLog } from '../../services/monitor/src/kubernetes/workloads/revisions.ts';
+import type { PassSeries } from '../../services/monitor/src/core/causes/subject.ts';
+import type { PlacedChange } from '../../services/monitor/src/past/changes/change-types.ts';
+import { changesOfObject } from '../../services/monitor/src/past/changes/cluster-changes.ts';
+import { GoodProbes } from '../../services/monitor/src/past/changes/good-probes.ts';
+import { type JournalEntry, journalKind } from '../../services/monitor/src/past/changes/record.ts';
+import type { WayBack } from '../../services/monitor/src/past/changes/way-back-words.ts';
+import { wayBackOf } from '../../services/monitor/src/past/changes/way-back.ts';
+import type { ClusterWorkload } from '../../services/monitor/src/platform/kubernetes/cluster.ts';
+import { type WorkloadReport, workloadsKind } from '../../services/monitor/src/records/kubernetes/workloads-record.ts';
 
 export type { PlacedChange, WayBack };
 

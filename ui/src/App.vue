@@ -7,10 +7,10 @@ import Overview from './components/Overview.vue';
 import StateNotice from './components/StateNotice.vue';
 import Timeline from './components/Timeline.vue';
 import TopBar from './components/TopBar.vue';
-import { formatCount } from './domain/format.js';
-import { nameOf } from './domain/network-view.js';
-import { provideNetwork } from './stores/network.js';
-import { usePage } from './stores/page.js';
+import { formatCount } from './domain/format.ts';
+import { nameOf } from './domain/network-view.ts';
+import { provideNetwork } from './stores/network.ts';
+import { usePage } from './stores/page.ts';
 
 const HelpDialog = defineAsyncComponent(() => import('./components/HelpDialog.vue'));
 const ServicePage = defineAsyncComponent(() => import('./components/service/ServicePage.vue'));

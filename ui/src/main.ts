@@ -1,6 +1,6 @@
 import { createPinia } from 'pinia';
 import { createApp } from 'vue';
-import { followSignInLink } from './api/sign-in-link.js';
+import { followSignInLink } from './api/sign-in-link.ts';
 import App from './App.vue';
 import './styles.css';
 import './dialog.css';

@@ -110,7 +110,7 @@ async function publishNumbers() {
   // The package can name itself only from its root folder.
   const root = createRequire(new URL('../../../package.json', import.meta.url));
   const library = pathToFileURL(root.resolve('starling-telemetry/network')).href;
-  const { startNetwork } = /** @type {typeof import('../../network/src/library/index.js')} */ (await import(library));
+  const { startNetwork } = /** @type {typeof import('../../network/src/library/index.ts')} */ (await import(library));
   const network = await startNetwork({ dir: NETWORK_DIR, ephemeral: true, onError: (error) => log(error.message) });
   network.metric('shop_orders', { type: 'counter', unit: '{order}' }, () => acceptedOrders);
   network.metric('shop_open_requests', { type: 'gauge', unit: '{request}' }, () => openRequests);

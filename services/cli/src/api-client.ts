@@ -1,8 +1,8 @@
 /** Asks a node by the operation ids of the API, which decide the path, the method and the type of the answer. */
 import { randomUUID } from 'node:crypto';
 import { type Answers, apiRoutes, type RouteNames } from '@starling/contract';
-import { fetchFrom, gatewayUrl, UnconfirmedError } from './gateway-client.js';
-import { UsageError } from './usage.js';
+import { fetchFrom, gatewayUrl, UnconfirmedError } from './gateway-client.ts';
+import { UsageError } from './usage.ts';
 
 type OperationId = keyof typeof apiRoutes;
 type Query<Id extends OperationId> = { readonly [Name in RouteNames<Id, 'query'>]?: string | undefined };

@@ -1,5 +1,5 @@
 /** Completion for shells. Each script asks `starling completion`, so it stays right after an upgrade. */
-import type { Command } from './command.js';
+import type { Command } from './command.ts';
 
 export const completionScripts = {
   bash: `_starling() {

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { CommandError } from './usage.js';
+import { CommandError } from './usage.ts';
 
 /** Asks whether to go on if standard input is a terminal. A script without a terminal is not asked. @throws CommandError */
 export async function confirm(question: string): Promise<void> {

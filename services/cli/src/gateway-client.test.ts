@@ -2,9 +2,9 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { paths, problem, schemas } from '@starling/contract';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ApiClient } from './api-client.js';
-import { freePorts } from './cluster/free-ports.js';
-import { fetchFrom, gatewayUrl } from './gateway-client.js';
+import { ApiClient } from './api-client.ts';
+import { freePorts } from './cluster/free-ports.ts';
+import { fetchFrom, gatewayUrl } from './gateway-client.ts';
 
 let server: Server | null = null;
 

@@ -15,19 +15,19 @@ import {
 } from '@starling/contract';
 import { wasNeverSent } from '@starling/runtime';
 import type { Dispatcher, RequestInit } from 'undici';
-import { sendControlRequest } from './cluster/control.js';
-import { clusterPaths } from './cluster/cluster-paths.js';
-import { composeFolder, composeGateway, containerUrl, openHostFolder } from './hosts/container.js';
-import { HostFolder } from './hosts/host-folder.js';
-import { requestLocalNode } from './hosts/local-node.js';
-import { OperatorFolder } from './hosts/operator-folder.js';
-import { readRemoteToken } from './hosts/ssh.js';
-import { tokenOfHost } from './hosts/token.js';
-import { openTunnel } from './hosts/tunnel.js';
-import { commandName } from './installation.js';
-import { credentialHeaders, describeProxyAnswer, type HttpAnswer, rememberLogin } from './proxy-login.js';
-import { readSavedGateway, type SavedGateway } from './saved-gateway.js';
-import { CommandError, NoAnswerError, UsageError } from './usage.js';
+import { sendControlRequest } from './cluster/control.ts';
+import { clusterPaths } from './cluster/cluster-paths.ts';
+import { composeFolder, composeGateway, containerUrl, openHostFolder } from './hosts/container.ts';
+import { HostFolder } from './hosts/host-folder.ts';
+import { requestLocalNode } from './hosts/local-node.ts';
+import { OperatorFolder } from './hosts/operator-folder.ts';
+import { readRemoteToken } from './hosts/ssh.ts';
+import { tokenOfHost } from './hosts/token.ts';
+import { openTunnel } from './hosts/tunnel.ts';
+import { commandName } from './installation.ts';
+import { credentialHeaders, describeProxyAnswer, type HttpAnswer, rememberLogin } from './proxy-login.ts';
+import { readSavedGateway, type SavedGateway } from './saved-gateway.ts';
+import { CommandError, NoAnswerError, UsageError } from './usage.ts';
 
 /** A POST request may wait for a receiver of notifications. */
 const timeoutsMs = { GET: 10_000, POST: 15_000 } as const;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import * as listedCommands from './commands/index.js';
-import { formatOverview } from './help.js';
+import * as listedCommands from './commands/index.ts';
+import { formatOverview } from './help.ts';
 
 const overview = formatOverview(Object.values(listedCommands));
 

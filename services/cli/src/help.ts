@@ -1,6 +1,6 @@
 /** The help of `starling` without a command, which fits on one screen of 80 by 24 characters. */
-import { type Command, commandGroups } from './command.js';
-import { commandName } from './installation.js';
+import { type Command, commandGroups } from './command.ts';
+import { commandName } from './installation.ts';
 
 /** The order in which people reach for the commands of a group. Other commands follow in the order of their names. */
 const leadingCommands = [

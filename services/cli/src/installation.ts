@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
-/** This file is directly in `src`, so the path also holds in `dist` and in the bundle. */
+/** This file is directly in `src`, so the path also holds for the bundle in `dist`. */
 export const packageRoot = join(import.meta.dirname, '..', '..', '..');
 
 export const isCheckout = existsSync(join(packageRoot, 'services', 'cli', 'src'));

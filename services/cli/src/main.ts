@@ -1,18 +1,21 @@
 /** Entry point of `starling`: runs one command and returns its exit code. */
-import type { Command } from './command.js';
-import { completeWords } from './completion.js';
-import { isFileError } from './files.js';
-import { looksLikeInvitation } from './hosts/invitation.js';
-import { commandName } from './installation.js';
-import { runCommandLine } from './parser.js';
-import { withoutLogins } from './proxy-login.js';
-import { CommandError, commandExitCodes, UsageError } from './usage.js';
+import { requireOpenFiles } from '@starling/runtime/open-files';
+import type { Command } from './command.ts';
+import { completeWords } from './completion.ts';
+import { isFileError } from './files.ts';
+import { looksLikeInvitation } from './hosts/invitation.ts';
+import { commandName } from './installation.ts';
+import { runCommandLine } from './parser.ts';
+import { withoutLogins } from './proxy-login.ts';
+import { CommandError, commandExitCodes, UsageError } from './usage.ts';
 
 export async function main(args: readonly string[]): Promise<number> {
+  // A job runs whatever its limits are.
+  if (args[0] !== 'job') requireOpenFiles(256, 1);
   // The servers handle errors of their log themselves.
   if (args[0] !== 'node' && args[0] !== 'gateway') ignoreClosedPipes();
   if (args[0] === 'job') {
-    const exitCode = await (await import('./jobs/watched-job.js')).watchJob(args.slice(1), process.env);
+    const exitCode = await (await import('./jobs/watched-job.ts')).watchJob(args.slice(1), process.env);
     if (exitCode !== null) return exitCode;
   }
   const all = await loadCommands(args[0]);
@@ -59,7 +62,7 @@ function handleOutputError(error: NodeJS.ErrnoException): void {
 
 /** A server keeps in memory whatever was loaded before it, so it loads no other command. */
 async function loadCommands(name: string | undefined): Promise<Command[]> {
-  if (name === 'node') return [(await import('./commands/node.js')).nodeCommand];
-  if (name === 'gateway') return [(await import('./commands/gateway.js')).gateway];
-  return Object.values(await import('./commands/index.js'));
+  if (name === 'node') return [(await import('./commands/node.ts')).nodeCommand];
+  if (name === 'gateway') return [(await import('./commands/gateway.ts')).gateway];
+  return Object.values(await import('./commands/index.ts'));
 }

@@ -1,7 +1,7 @@
 /** The table of the members in `starling status`. A replica measures no machine, so its row describes its own process. */
 import { formatMetric, formatSpan, isReplica, type NodeSummary, printable, stateText } from '@starling/contract';
-import type { ApiClient } from './api-client.js';
-import { formatTable } from './table.js';
+import type { ApiClient } from './api-client.ts';
+import { formatTable } from './table.ts';
 
 const processCpu = 'process.cpu.time';
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { defineCommand } from './command.js';
-import { runCommandLine } from './parser.js';
+import { defineCommand } from './command.ts';
+import { runCommandLine } from './parser.ts';
 
 const received = vi.fn((_values: unknown) => Promise.resolve(3));
 const add = defineCommand({

@@ -1,10 +1,10 @@
 /** Parses a command line with commander, according to the definitions of the commands. */
 import { strayCharacterError } from '@starling/runtime';
 import { Argument, CommanderError, type CommandOptions, Option, Command as Parser } from 'commander';
-import type { Command, Flag } from './command.js';
-import { formatOverview, inHelpOrder } from './help.js';
-import { commandName, version } from './installation.js';
-import { commandExitCodes, exitCodeMeanings, UsageError } from './usage.js';
+import type { Command, Flag } from './command.ts';
+import { formatOverview, inHelpOrder } from './help.ts';
+import { commandName, version } from './installation.ts';
+import { commandExitCodes, exitCodeMeanings, UsageError } from './usage.ts';
 
 /** The state of one command line. */
 interface Call {

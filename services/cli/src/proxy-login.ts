@@ -1,8 +1,8 @@
 /** The credentials of a command: the login that a reverse proxy asks for, and the token of the gateway behind the proxy. */
 import { tokenHeader } from '@starling/contract';
 import { readTextFile } from '@starling/runtime';
-import type { SavedGateway } from './saved-gateway.js';
-import { CommandError } from './usage.js';
+import type { SavedGateway } from './saved-gateway.ts';
+import { CommandError } from './usage.ts';
 
 /** Logins from `--url`, by origin. They are kept apart from the address, because commands print the address. */
 const loginsByOrigin = new Map<string, Buffer>();

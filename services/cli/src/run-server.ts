@@ -1,7 +1,7 @@
 /** Runs the node or the gateway in this process, so that signals and exit codes need no forwarding. */
 import { createRequire } from 'node:module';
 import { setImmediate } from 'node:timers/promises';
-import { commandExitCodes } from './usage.js';
+import { commandExitCodes } from './usage.ts';
 
 /** `program` is a `bundle.js`. The program keeps the process alive, and sets the exit code if it fails. */
 export async function runServer(program: string, args: readonly string[]): Promise<number> {

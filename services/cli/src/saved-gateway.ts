@@ -1,10 +1,10 @@
 /** The gateway that `starling connect` has stored in the operator's folder, and that commands ask by default. */
 import { existsSync, rmSync } from 'node:fs';
 import { readTextFile } from '@starling/runtime';
-import { makeFolder, writeFileAtomically } from './files.js';
-import type { OperatorFolder } from './hosts/operator-folder.js';
-import { commandName } from './installation.js';
-import { CommandError } from './usage.js';
+import { makeFolder, writeFileAtomically } from './files.ts';
+import type { OperatorFolder } from './hosts/operator-folder.ts';
+import { commandName } from './installation.ts';
+import { CommandError } from './usage.ts';
 
 export interface SavedGateway {
   readonly url: string;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ReplicatedEntry, signingInputOfEntry } from '@starling/gossip/format';
 import type { revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { isEntrySignature } from '@starling/network/replicated';
-import type { NetworkSettings } from './hosts/invitation.js';
+import type { NetworkSettings } from './hosts/invitation.ts';
 
 type EntryKind = typeof revocationsKind;
 

@@ -1,6 +1,6 @@
 import type { Finding, GraphResponse } from '@starling/contract';
 import { expect, it, vi } from 'vitest';
-import { formatStatusOfOne, printStatusOfOne, statusOfOne } from './status-of-one.js';
+import { formatStatusOfOne, printStatusOfOne, statusOfOne } from './status-of-one.ts';
 
 const subjectOf = (id: string, findings: string[] = []) => {
   const [type, node, name] = id.split('/');

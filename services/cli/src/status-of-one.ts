@@ -19,11 +19,11 @@ import {
   stateText,
 } from '@starling/contract';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
-import type { ApiClient } from './api-client.js';
-import { UnknownPathError } from './gateway-client.js';
-import { formatTable } from './table.js';
-import { timeOf } from './terminal.js';
-import { CommandError, commandExitCodes } from './usage.js';
+import type { ApiClient } from './api-client.ts';
+import { UnknownPathError } from './gateway-client.ts';
+import { formatTable } from './table.ts';
+import { timeOf } from './terminal.ts';
+import { CommandError, commandExitCodes } from './usage.ts';
 
 type Subject = GraphResponse['subjects'][number];
 type Edge = GraphResponse['edges'][number];

@@ -1,9 +1,9 @@
 import { type Finding, findingsOwnedBy, type WorkloadsResponse } from '@starling/contract';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { findingOf } from '../../../test/support/findings.js';
-import type { ApiClient } from './api-client.js';
-import { formatStatusOfTeam } from './commands/status.js';
-import { findTeam, silenceLabelOf, type Team } from './team-filter.js';
+import { findingOf } from '../../../test/support/findings.ts';
+import type { ApiClient } from './api-client.ts';
+import { formatStatusOfTeam } from './commands/status.ts';
+import { findTeam, silenceLabelOf, type Team } from './team-filter.ts';
 
 const counts = { ready: 1, desired: 1, isRollingOut: false };
 const listing: WorkloadsResponse = {

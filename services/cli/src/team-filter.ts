@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { allWorkloadsOf, type OwnerFilter, printable, type WorkloadsResponse } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
-import type { ApiClient } from './api-client.js';
-import { CommandError, UsageError } from './usage.js';
+import type { ApiClient } from './api-client.ts';
+import { CommandError, UsageError } from './usage.ts';
 
 export const teamFlags = {
   namespace: { value: 'name', help: 'only this Kubernetes namespace' },

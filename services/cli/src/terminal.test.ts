@@ -1,10 +1,10 @@
 import { WriteStream } from 'node:tty';
 import { readTime } from '@starling/runtime';
 import { afterEach, expect, it, vi } from 'vitest';
-import * as commands from './commands/index.js';
-import { completeWords } from './completion.js';
-import { formatTable } from './table.js';
-import { coloured, timeOf } from './terminal.js';
+import * as commands from './commands/index.ts';
+import { completeWords } from './completion.ts';
+import { formatTable } from './table.ts';
+import { coloured, timeOf } from './terminal.ts';
 
 function useTerminal(variables: Record<string, string | undefined>): void {
   const stdout = { isTTY: true, hasColors: () => WriteStream.prototype.hasColors(variables) };

@@ -1,6 +1,6 @@
 import { readSpan } from '@starling/contract';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { readSince, readStart } from './time-flags.js';
+import { readSince, readStart } from './time-flags.ts';
 
 beforeAll(() => void vi.stubEnv('TZ', 'Europe/Berlin'));
 afterAll(() => void vi.unstubAllEnvs());

@@ -1,7 +1,7 @@
 /** Reads the times in the flags of commands. All commands accept the words of `readMoment`, in the local time zone. */
 import { parseDuration, parseTimeAgo, printable, readMoment } from '@starling/contract';
 import { formatDuration } from '@starling/runtime';
-import { UsageError } from './usage.js';
+import { UsageError } from './usage.ts';
 
 /** Returns the start of the period in the form that the API takes. @throws UsageError */
 export function readSince(text: string, maxDays: number, nowMs: number = Date.now(), flag: string = '--since'): string {

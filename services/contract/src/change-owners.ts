@@ -2,8 +2,8 @@
  * Decides whether a change belongs to another application than a given service. Messages, pages and the markers of charts
  * share this rule. Owners and paths are the ids of subjects of the graph, such as `unit/NODE/container shop/web`.
  */
-import type { Change } from './routes/changes.js';
-import { decodeContainer } from './units.js';
+import type { Change } from './routes/changes.ts';
+import { decodeContainer } from './units.ts';
 
 /** The types of changes whose subject is a path. */
 export const fileChangeTypes: readonly string[] = ['edited', 'touched', 'folder-changed', 'linked'];

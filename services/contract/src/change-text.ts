@@ -1,6 +1,6 @@
 /** The words for what changed before a finding. They say "before" and never "because": Starling knows only the order. */
 import { printable } from '@starling/runtime/basics';
-import type { Finding } from './types.js';
+import type { Finding } from './types.ts';
 
 /** Returns `just before`, `4 min before` or `3 h before`. Both times are ISO 8601. */
 export function describeTimeBefore(time: string, since: string | null): string {

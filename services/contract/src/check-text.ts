@@ -1,6 +1,6 @@
 /** What the list of services and the pages of checks both say about a check. */
-import type { CheckInfo } from './routes/checks.js';
-import type { Finding } from './types.js';
+import type { CheckInfo } from './routes/checks.ts';
+import type { Finding } from './types.ts';
 
 /** Whether a finding is about this check. */
 export function isCheckOf({ name, cause, kubernetesCluster }: CheckInfo, finding: Finding): boolean {

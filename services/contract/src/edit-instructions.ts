@@ -1,8 +1,8 @@
 /** The command or the lines of YAML with which a person edits the policy where the web UI may not sign. */
 import { printable } from '@starling/runtime/basics';
-import { policyFieldsOf } from './mutes.js';
-import type { PolicyEdit, RuleFields } from './policy-edits.js';
-import type { PolicyResponse } from './routes/policy.js';
+import { policyFieldsOf } from './mutes.ts';
+import type { PolicyEdit, RuleFields } from './policy-edits.ts';
+import type { PolicyResponse } from './routes/policy.ts';
 
 /** How a person makes an edit that the gateway cannot make. */
 export interface EditInstructions {

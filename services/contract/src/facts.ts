@@ -2,8 +2,8 @@
  * The facts of a finding that logic reads. The field `evidence` is an open map in the API, and `since` is a text. Logic
  * reads both only through this file, so that the compiler checks each name and each value.
  */
-import type { Finding } from './types.js';
-import { decodeOwner } from './units.js';
+import type { Finding } from './types.ts';
+import { decodeOwner } from './units.ts';
 
 export interface Facts {
   /** The series that a rule has evaluated, with its attributes. */

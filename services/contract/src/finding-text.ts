@@ -1,9 +1,9 @@
 /** Findings in the words of page, terminal and messages. */
 import { groupBy, printable } from '@starling/runtime/basics';
-import { describeChangesBefore } from './change-text.js';
-import { describeIncidentSentence } from './leads.js';
-import { describePerson, describeRequester, withSigner } from './person.js';
-import type { Finding, NodeStatus } from './types.js';
+import { describeChangesBefore } from './change-text.ts';
+import { describeIncidentSentence } from './leads.ts';
+import { describePerson, describeRequester, withSigner } from './person.ts';
+import type { Finding, NodeStatus } from './types.ts';
 
 /** The states of a node as page and terminal name them. */
 export const stateWords: Readonly<Record<NodeStatus['state'], string>> = {

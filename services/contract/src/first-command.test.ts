@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { firstCommandOf } from './first-command.js';
-import type { Finding } from './types.js';
+import { firstCommandOf } from './first-command.ts';
+import type { Finding } from './types.ts';
 
 const line = 'PHP Fatal error: Call to undefined function wc_get_cart() in PATH';
 const since = '2027-01-15T08:01:00.000Z';

@@ -2,12 +2,12 @@
  * Chooses the first command to try for the cause of an incident. Every command only reads.
  * No command is one of Starling, which a host with Docker Compose or Kubernetes lacks. A message links to its page instead.
  */
-import { declarerOf } from './declarer.js';
-import { factsOf } from './facts.js';
-import { inKubernetesCluster } from './places.js';
-import type { GraphResponse } from './routes/graph.js';
-import type { Finding } from './types.js';
-import { decodeContainer } from './units.js';
+import { declarerOf } from './declarer.ts';
+import { factsOf } from './facts.ts';
+import { inKubernetesCluster } from './places.ts';
+import type { GraphResponse } from './routes/graph.ts';
+import type { Finding } from './types.ts';
+import { decodeContainer } from './units.ts';
 
 export interface FirstCommand {
   readonly command: string;

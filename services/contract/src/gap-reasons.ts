@@ -2,8 +2,8 @@
  * The reasons why Starling does not watch something. `starling doctor`, the web UI, the warning about a loss and the manual
  * take their words from this table. Never rename a reason, because records and programs use the names.
  */
-import { formatCount } from './quantities.js';
-import type { CoverageResponse, GapInfo } from './routes/coverage.js';
+import { formatCount } from './quantities.ts';
+import type { CoverageResponse, GapInfo } from './routes/coverage.ts';
 
 export interface GapReason {
   /**

@@ -1,7 +1,7 @@
 /** The commands that close a gap, which `starling doctor` and the web UI share. */
-import { type EditInstructions, helmStep, instructionsFor, type PolicyPlace } from './edit-instructions.js';
-import { stepsFor } from './printed-commands.js';
-import type { GapInfo } from './routes/coverage.js';
+import { type EditInstructions, helmStep, instructionsFor, type PolicyPlace } from './edit-instructions.ts';
+import { stepsFor } from './printed-commands.ts';
+import type { GapInfo } from './routes/coverage.ts';
 
 const caddySteps: readonly EditInstructions[] = [
   {

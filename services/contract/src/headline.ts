@@ -1,6 +1,6 @@
 /** The state of the network in one sentence, for the page, the terminal and the title of the tab. */
 import { printable } from '@starling/runtime/basics';
-import { compareNames, listOf } from './finding-text.js';
+import { compareNames, listOf } from './finding-text.ts';
 import {
   type FindingGroup,
   groupByIncident,
@@ -8,13 +8,13 @@ import {
   isOwnCheck,
   isPartOfCause,
   namesOfAffected,
-} from './incident-groups.js';
-import { describeIncidentTitle, isOnlyLead } from './leads.js';
-import { formatCount } from './quantities.js';
-import { countMembers, isProgram, isReplica, nounOfMembers } from './replicas.js';
-import { describeTitle } from './statement.js';
-import type { Finding, NodeStatus } from './types.js';
-import { withPlainZoneLabel } from './zones.js';
+} from './incident-groups.ts';
+import { describeIncidentTitle, isOnlyLead } from './leads.ts';
+import { formatCount } from './quantities.ts';
+import { countMembers, isProgram, isReplica, nounOfMembers } from './replicas.ts';
+import { describeTitle } from './statement.ts';
+import type { Finding, NodeStatus } from './types.ts';
+import { withPlainZoneLabel } from './zones.ts';
 
 type Subject = Pick<Finding, 'node' | 'name' | 'phrase' | 'pluralPhrase' | 'title' | 'statement' | 'harm' | 'leads'> &
   Partial<Pick<Finding, 'cause' | 'text'>>;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { describeAffected, describeAlsoAffected, describeSurroundings } from './incident-groups.js';
-import type { Finding } from './types.js';
+import { describeAffected, describeAlsoAffected, describeSurroundings } from './incident-groups.ts';
+import type { Finding } from './types.ts';
 
 const check = (name: string) => ({ about: `check//${name}`, node: '', name, cause: 'check-down' }) as Finding;
 const causeIn = (service: string, facts = {}) => ({ evidence: { service, ...facts } }) as unknown as Finding;

@@ -1,10 +1,10 @@
 /** Reads the roles of findings, so that the terminal, the web UI and messages show an incident once. */
-import { factsOf, isServiceName } from './facts.js';
-import { compareNames } from './finding-text.js';
-import { maxLeadsInMessage } from './leads.js';
-import { formatCount } from './quantities.js';
-import { namesInAffectedLine } from './released-texts.js';
-import type { ExaminedService, Finding } from './types.js';
+import { factsOf, isServiceName } from './facts.ts';
+import { compareNames } from './finding-text.ts';
+import { maxLeadsInMessage } from './leads.ts';
+import { formatCount } from './quantities.ts';
+import { namesInAffectedLine } from './released-texts.ts';
+import type { ExaminedService, Finding } from './types.ts';
 
 /** One incident. A finding that neither has a cause nor is a cause forms an incident without affected findings. */
 export interface FindingGroup {

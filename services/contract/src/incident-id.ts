@@ -2,7 +2,7 @@
  * The id of an incident is a hash of its finding's key and its start, such as `3fa2c41d-1798272000`. Nodes see the start a few
  * seconds apart, so a node that does not know an id looks for the incident with the same hash at that time.
  */
-import type { Finding } from './types.js';
+import type { Finding } from './types.ts';
 
 export function incidentIdOf(key: string, startMs: number): string {
   return `${hashOf(key)}-${Math.max(0, Math.floor(startMs / 1_000))}`;

@@ -9,12 +9,12 @@
  *     Way back, on db-1: ln -sfn v7 /srv/redis/current                    run
  */
 import { printable } from '@starling/runtime/basics';
-import { describeTimeBefore, rankedChangesOf } from './change-text.js';
-import type { FirstCommand } from './first-command.js';
-import { describeSurroundings } from './incident-groups.js';
-import { isOnlyLead, type Lead, maxLeadsInMessage } from './leads.js';
-import { describeBelowTitle, describeFinding, describeTitle, isOfUser, type WordedFinding } from './statement.js';
-import type { Finding } from './types.js';
+import { describeTimeBefore, rankedChangesOf } from './change-text.ts';
+import type { FirstCommand } from './first-command.ts';
+import { describeSurroundings } from './incident-groups.ts';
+import { isOnlyLead, type Lead, maxLeadsInMessage } from './leads.ts';
+import { describeBelowTitle, describeFinding, describeTitle, isOfUser, type WordedFinding } from './statement.ts';
+import type { Finding } from './types.ts';
 
 export interface IncidentRow {
   readonly type: 'visitors' | 'why' | 'changed' | 'run';

@@ -6,8 +6,8 @@
  *     shop is down; /etc/hosts was changed on web-1 just before
  */
 import { printable } from '@starling/runtime/basics';
-import { describeFinding, describeTitle, type WordedFinding } from './statement.js';
-import type { Finding } from './types.js';
+import { describeFinding, describeTitle, type WordedFinding } from './statement.ts';
+import type { Finding } from './types.ts';
 
 export type Harm = NonNullable<Finding['harm']>;
 export type Lead = NonNullable<Finding['leads']>[number];

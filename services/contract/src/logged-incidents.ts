@@ -1,9 +1,9 @@
 /** Joins the entries of the incident log into incidents for people: one cause, and its victims. */
-import { describeAcknowledgementInFull } from './finding-text.js';
-import { describeAffected, describeAlsoAffected } from './incident-groups.js';
-import { isLedBy } from './released-texts.js';
-import { describeTitle } from './statement.js';
-import type { IncidentInfo, WholeIncident } from './routes/incidents.js';
+import { describeAcknowledgementInFull } from './finding-text.ts';
+import { describeAffected, describeAlsoAffected } from './incident-groups.ts';
+import { isLedBy } from './released-texts.ts';
+import { describeTitle } from './statement.ts';
+import type { IncidentInfo, WholeIncident } from './routes/incidents.ts';
 
 export const maxNoteBytes = 1_000;
 const maxVictims = 1_000;

@@ -1,5 +1,5 @@
 /** Says how the series in the line of a chart combine if the reader has not chosen, and names the labels of replicas. */
-import { isRatio } from './quantities.js';
+import { isRatio } from './quantities.ts';
 
 export type MetricCombination = 'sum' | 'mean';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { selectMetrics } from './metric-selection.js';
+import { selectMetrics } from './metric-selection.ts';
 
 const [read, write] = ['system.disk.io{disk.io.direction="read"}', 'system.disk.io{disk.io.direction="write"}'];
 const ids = [read, write, 'system.disk.io_time'];

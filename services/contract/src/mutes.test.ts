@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { instructionsFor } from './edit-instructions.js';
-import { muteSectionOf, type MuteScope, nameMute, proposeMute } from './mutes.js';
-import type { Finding } from './types.js';
+import { instructionsFor } from './edit-instructions.ts';
+import { muteSectionOf, type MuteScope, nameMute, proposeMute } from './mutes.ts';
+import type { Finding } from './types.ts';
 
 const nodes = [{ id: 'a1', name: 'db-1' }];
 const narrow: MuteScope = { isOnAllMachines: false, isWholeKind: false, includesCritical: false };

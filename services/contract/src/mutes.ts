@@ -1,9 +1,9 @@
 /** Mutes, which stop the messages about a finding for good. The web UI and the command line propose the same mute. */
 import { printable } from '@starling/runtime/basics';
-import { factsOf } from './facts.js';
-import type { Mute } from './policy-edits.js';
-import { kubernetesClusterLabel } from './places.js';
-import type { Finding, NodeSummary } from './types.js';
+import { factsOf } from './facts.ts';
+import type { Mute } from './policy-edits.ts';
+import { kubernetesClusterLabel } from './places.ts';
+import type { Finding, NodeSummary } from './types.ts';
 
 /** The id of a finding's silence begins with this prefix if the silence is a mute of the policy. */
 export const muteIdPrefix = 'mute:';

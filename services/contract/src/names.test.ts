@@ -1,6 +1,6 @@
 import { hostName, isLoopbackName } from '@starling/runtime/basics';
 import { describe, expect, it } from 'vitest';
-import { soleUri } from './names.js';
+import { soleUri } from './names.ts';
 
 describe('soleUri', () => {
   it.each([

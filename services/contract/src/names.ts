@@ -1,6 +1,6 @@
 /** Parsers for names: in certificates and commands. */
-import { qualifiedNameOf } from './places.js';
-import type { NodeSummary } from './types.js';
+import { qualifiedNameOf } from './places.ts';
+import type { NodeSummary } from './types.ts';
 
 const minIdDigits = 8;
 

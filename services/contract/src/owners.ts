@@ -1,8 +1,8 @@
 /** Narrows findings and incidents to what concerns one team, so that the terminal and the web UI show the same. */
-import { groupByIncident } from './incident-groups.js';
-import type { WholeIncident } from './routes/incidents.js';
-import type { WorkloadsResponse } from './routes/kubernetes.js';
-import type { Finding } from './types.js';
+import { groupByIncident } from './incident-groups.ts';
+import type { WholeIncident } from './routes/incidents.ts';
+import type { WorkloadsResponse } from './routes/kubernetes.ts';
+import type { Finding } from './types.ts';
 
 /** A Kubernetes namespace that a finding concerns, with the workload in it. */
 export type Owner = NonNullable<Finding['owners']>[number];

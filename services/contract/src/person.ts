@@ -1,7 +1,7 @@
 /** The person behind a request. The name travels in a header. */
 import { printable } from '@starling/runtime/basics';
 import type { FromSchema } from 'json-schema-to-ts';
-import { object } from './object-schema.js';
+import { object } from './object-schema.ts';
 
 /** The position of a source is its number in the gossip (PROTOCOL 4.15). */
 export const personSources = ['browser', 'command', 'proxy'] as const;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findNodes } from './names.js';
-import { describePlace, inKubernetesCluster, placesOf } from './places.js';
+import { findNodes } from './names.ts';
+import { describePlace, inKubernetesCluster, placesOf } from './places.ts';
 
 describe('places', () => {
   it('a machine is in its Kubernetes cluster and in its zone', () => {

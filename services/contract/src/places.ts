@@ -2,8 +2,8 @@
  * A place is a named group of nodes that can be lost at once: a Kubernetes cluster, a zone, or the machine of several
  * replicas. A node names its places by its labels.
  */
-import { isReplica } from './replicas.js';
-import { describeZone, zoneOf } from './zones.js';
+import { isReplica } from './replicas.ts';
+import { describeZone, zoneOf } from './zones.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

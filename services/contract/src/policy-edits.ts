@@ -1,6 +1,6 @@
 /** The edits of the policy that the web UI can ask for, and the messages between the gateway and the policy editor. */
 import type { FromSchema } from 'json-schema-to-ts';
-import { object } from './object-schema.js';
+import { object } from './object-schema.ts';
 
 export const muteSchema = object(
   {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { instructionsFor, type PolicyPlace } from './edit-instructions.js';
-import { installations, stepsFor } from './printed-commands.js';
+import { instructionsFor, type PolicyPlace } from './edit-instructions.ts';
+import { installations, stepsFor } from './printed-commands.ts';
 
 it('a name that a shell would interpret does not get into a command', () => {
   expect(stepsFor('addMachine', 'host', { name: '$(id)' })[0]?.text).toBe('starling invite NAME --ssh root@NAME');

@@ -2,8 +2,8 @@
  * The commands that the web UI and `starling doctor` print, for each kind of installation. `stepsFor` words each task, and
  * `instructionsFor` each edit of the policy. test/support/printed-commands.ts makes sure that a test runs each command.
  */
-import { type EditInstructions, helmStep, helmUpgrade, shellLine } from './edit-instructions.js';
-import type { Session } from './types.js';
+import { type EditInstructions, helmStep, helmUpgrade, shellLine } from './edit-instructions.ts';
+import type { Session } from './types.ts';
 
 export const installations = ['host', 'compose', 'kubernetes', 'demo'] as const;
 export type Installation = (typeof installations)[number];

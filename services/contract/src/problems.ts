@@ -1,5 +1,5 @@
 /** Every error response of a node or the gateway (RFC 9457). */
-import type { Problem } from './types.js';
+import type { Problem } from './types.ts';
 
 export const problems = {
   'malformed-request': { status: 400, title: 'Malformed request' },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { explainQuiet, quietReasons } from './quiet-reasons.js';
+import { explainQuiet, quietReasons } from './quiet-reasons.ts';
 
 const noteOf = (...names: string[]) => ({ isQuiet: true, quietReasons: names });
 const labelsOf = (...findings: Parameters<typeof explainQuiet>[0]) => explainQuiet(findings).map(({ label }) => label);

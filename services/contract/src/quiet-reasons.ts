@@ -3,7 +3,7 @@
  * this table. Never rename a reason, because programs read the names in the field `quietReasons` of a finding.
  */
 import { printable, minuteMs } from '@starling/runtime/basics';
-import type { Finding } from './types.js';
+import type { Finding } from './types.ts';
 
 interface Explanation {
   /** Why no message is sent, in one full sentence without Markdown. */

@@ -2,7 +2,7 @@
  * Reads the texts of Starling that fields of the API and of stored files carry without their parts. Each function says why
  * no typed field can do its job. The texts in records have their reader in the features (records/earlier-texts.ts).
  */
-import type { Finding } from './types.js';
+import type { Finding } from './types.ts';
 
 /** Puts the subject before a text, unless the text has it. An old finding in incidents.json has no statement that says so. */
 export function withSubject({ node, name }: Pick<Finding, 'node' | 'name'>, text: string, subject = name): string {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { countMembers, nounOfMembers } from './replicas.js';
+import { countMembers, nounOfMembers } from './replicas.ts';
 
 const host = { labels: {} };
 const podOn = (machine: string) => ({ labels: { 'starling.replica': 'true', machine } });

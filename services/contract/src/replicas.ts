@@ -2,8 +2,8 @@
  * Tells replicas from machines in the answers of the API, and counts both. A replica is one of several equal pods or
  * processes. PROTOCOL 4.29 defines the labels.
  */
-import { listOf } from './finding-text.js';
-import { formatCount } from './quantities.js';
+import { listOf } from './finding-text.ts';
+import { formatCount } from './quantities.ts';
 
 export interface Labelled {
   readonly labels?: Readonly<Record<string, string>>;

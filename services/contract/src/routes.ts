@@ -1,11 +1,11 @@
 /** The routes of a node. The node serves them, the gateway forwards them, and the OpenAPI document describes them. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from './api-route.js';
-import * as featureRoutes from './feature-routes.js';
-import { paths } from './paths.js';
-import type { Person } from './person.js';
-import { queries } from './queries.js';
-import * as schemas from './schemas.js';
+import type { ApiRoute } from './api-route.ts';
+import * as featureRoutes from './feature-routes.ts';
+import { paths } from './paths.ts';
+import type { Person } from './person.ts';
+import { queries } from './queries.ts';
+import * as schemas from './schemas.ts';
 
 export type { ApiRoute };
 

@@ -3,11 +3,11 @@
  * The OpenAPI document, the validation and the types in types.ts are all derived from these schemas. Each name listed here
  * becomes the name of a type in generated clients.
  */
-export { finding } from './schemas/finding.js';
-export * from './schemas/gateway.js';
-export * from './schemas/history.js';
-export * from './schemas/incident.js';
-export * from './schemas/mesh.js';
+export { finding } from './schemas/finding.ts';
+export * from './schemas/gateway.ts';
+export * from './schemas/history.ts';
+export * from './schemas/incident.ts';
+export * from './schemas/mesh.ts';
 export {
   agreement,
   asOf,
@@ -18,14 +18,14 @@ export {
   nodeResponse,
   nodesResponse,
   selfResponse,
-} from './schemas/network.js';
-export { absence, certificate, condition, metricInfo, node, nodeDetail } from './schemas/node.js';
-export * from './schemas/notifications.js';
-export * from './schemas/peers.js';
-export * from './schemas/problem.js';
-export * from './schemas/records.js';
-export * from './schemas/rules.js';
-export * from './schemas/session.js';
-export * from './schemas/silences.js';
-export * from './schemas/revocations.js';
-export * from './schemas/stream.js';
+} from './schemas/network.ts';
+export { absence, certificate, condition, metricInfo, node, nodeDetail } from './schemas/node.ts';
+export * from './schemas/notifications.ts';
+export * from './schemas/peers.ts';
+export * from './schemas/problem.ts';
+export * from './schemas/records.ts';
+export * from './schemas/rules.ts';
+export * from './schemas/session.ts';
+export * from './schemas/silences.ts';
+export * from './schemas/revocations.ts';
+export * from './schemas/stream.ts';

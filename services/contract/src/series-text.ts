@@ -1,8 +1,8 @@
 /** The answers about series as text, for the API, the web UI and the terminal. */
 import { groupBy } from '@starling/runtime/basics';
-import { csvCell } from './csv.js';
-import { formatTimestamp } from './quantities.js';
-import type { IncompleteSpan, SeriesLine, SeriesMachines, SeriesResponse } from './routes/series.js';
+import { csvCell } from './csv.ts';
+import { formatTimestamp } from './quantities.ts';
+import type { IncompleteSpan, SeriesLine, SeriesMachines, SeriesResponse } from './routes/series.ts';
 
 const maxNamedMachines = 5;
 

@@ -2,7 +2,7 @@
  * Says which subjects of the graph form one service: a check, the port that the check probes, and the unit behind that
  * port. In Kubernetes, the parts are a check, a Service, and the workloads of the Service.
  */
-import type { ServiceStatus } from './routes/services.js';
+import type { ServiceStatus } from './routes/services.ts';
 
 /** An edge of the graph between two subjects, whose ids have the form `TYPE/NODE/NAME`. */
 export interface ServiceEdge {

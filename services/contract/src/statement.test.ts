@@ -10,7 +10,7 @@ import {
   timeless,
   unableTo,
   type WordedFinding,
-} from './statement.js';
+} from './statement.ts';
 
 const onDatabase = { name: 'db-1', node: 'a', text: '', phrase: 'reports orders' };
 const start = '14:20 UTC';

@@ -12,8 +12,8 @@
  * A user's rule has no statement, nor has a finding in an incidents.json of release 0.5.0 or earlier. Both are shown as
  * `name: text`.
  */
-import { withSubject } from './released-texts.js';
-import type { Finding } from './types.js';
+import { withSubject } from './released-texts.ts';
+import type { Finding } from './types.ts';
 
 /** schemas/statement.ts describes each part. */
 export type Statement = NonNullable<Finding['statement']>;

@@ -1,7 +1,7 @@
 /** The summary of a span of time in the words of the web UI and the terminal, with local times. */
 import { printable, dayMs } from '@starling/runtime/basics';
-import { formatCount, formatSpan } from './quantities.js';
-import type { SummaryEntry, SummaryResponse } from './routes/summary.js';
+import { formatCount, formatSpan } from './quantities.ts';
+import type { SummaryEntry, SummaryResponse } from './routes/summary.ts';
 
 const unambiguousAgeMs = 300 * dayMs;
 const messageTexts = {

@@ -1,4 +1,4 @@
-import type { Peer } from './types.js';
+import type { Peer } from './types.ts';
 
 export type TcpReason = NonNullable<Peer['tcpReason']>;
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { formatLocalPeriod } from './summary-text.js';
-import { readSpan } from './time-span.js';
+import { formatLocalPeriod } from './summary-text.ts';
+import { readSpan } from './time-span.ts';
 
 beforeAll(() => void vi.stubEnv('TZ', 'Europe/Berlin'));
 afterAll(() => void vi.unstubAllEnvs());

@@ -1,6 +1,6 @@
 /** The types of the API, derived from its schemas. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type * as schemas from './schemas.js';
+import type * as schemas from './schemas.ts';
 
 export type MetricInfo = FromSchema<typeof schemas.metricInfo>;
 export type Absence = FromSchema<typeof schemas.absence>;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeContainer, decodeOwner, decodeUnit, withProgramFirst } from './units.js';
+import { decodeContainer, decodeOwner, decodeUnit, withProgramFirst } from './units.ts';
 
 const id = '5d5d5d5d5d5d';
 

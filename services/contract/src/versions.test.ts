@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { NodeSummary } from './types.js';
-import { describeMixedVersions, groupByVersion } from './versions.js';
+import type { NodeSummary } from './types.ts';
+import { describeMixedVersions, groupByVersion } from './versions.ts';
 
 const node = (name: string, version: string, state: NodeSummary['state'] = 'alive') => ({ name, version, state });
 const describeNodes = (...nodes: ReturnType<typeof node>[]) => describeMixedVersions(groupByVersion(nodes));

@@ -1,8 +1,8 @@
 /** Which versions of Starling the nodes run, so that an operator sees which nodes still need an upgrade. */
 import { printable, groupBy } from '@starling/runtime/basics';
-import { compareNumerically, listOf } from './finding-text.js';
-import { type Labelled, nounOfMembers } from './replicas.js';
-import type { NodeSummary } from './types.js';
+import { compareNumerically, listOf } from './finding-text.ts';
+import { type Labelled, nounOfMembers } from './replicas.ts';
+import type { NodeSummary } from './types.ts';
 
 export interface VersionGroup {
   readonly version: string;

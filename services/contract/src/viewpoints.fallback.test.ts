@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fallbackText } from './viewpoints.js';
+import { fallbackText } from './viewpoints.ts';
 
 it.each([
   ['node-1', 'node-1 answers again'],

@@ -1,8 +1,8 @@
 /** Sentences about the nodes whose view is shown, for the page and the terminal. */
 import { printable } from '@starling/runtime/basics';
-import { stateWords } from './finding-text.js';
-import { formatCount } from './quantities.js';
-import type { Disagreement, Fallback } from './types.js';
+import { stateWords } from './finding-text.ts';
+import { formatCount } from './quantities.ts';
+import type { Disagreement, Fallback } from './types.ts';
 
 /** The name of the target through which the chart reaches whichever node its service chooses. */
 const anyNode = 'any';

@@ -10,8 +10,8 @@ import {
   streamSecretLength,
 } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { problemOf, useGatewayRig } from '../../../test/support/gateway-rig.js';
-import { readTokenFile, sessionCookie, signedSessionOf, signInTicket, ticketLifetimeMs, UsedTickets } from './token.js';
+import { problemOf, useGatewayRig } from '../../../test/support/gateway-rig.ts';
+import { readTokenFile, sessionCookie, signedSessionOf, signInTicket, ticketLifetimeMs, UsedTickets } from './token.ts';
 
 const token = 'correct-horse-battery-staple';
 const bearer = { authorization: `Bearer ${token}` };

@@ -12,8 +12,8 @@ import {
   type SignInTicket,
 } from '@starling/contract';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { PersonReader } from './people.js';
-import type { SignOuts } from './sign-outs.js';
+import type { PersonReader } from './people.ts';
+import type { SignOuts } from './sign-outs.ts';
 import {
   hasToken,
   sessionCookie,
@@ -27,7 +27,7 @@ import {
   ticketLifetimeMs,
   ticketSessionLifetimeMs,
   UsedTickets,
-} from './token.js';
+} from './token.ts';
 
 export interface Access {
   readonly scope: 'all' | 'write';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AddressMemory } from '@starling/runtime';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openAddressFile } from './address-file.js';
+import { openAddressFile } from './address-file.ts';
 
 it('a damaged file of addresses is reported and replaced, and the next gateway reads the new file', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-addresses-'));

@@ -1,7 +1,7 @@
 /** Requests as they arrive from a reverse proxy on port 8443 that removes the port from Host, or replaces Host. */
 import { pageOriginHeader, paths, streamKeyHeader, tokenHeader } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { id, problemOf, useGatewayRig } from '../../../test/support/gateway-rig.js';
+import { id, problemOf, useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
 const token = 'a-token-of-this-test';
 const rig = useGatewayRig({ scope: 'all', token: () => token });

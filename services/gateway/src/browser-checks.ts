@@ -11,7 +11,7 @@ import {
   streamKeyHeader,
 } from '@starling/contract';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { isSameSecret, sign } from './token.js';
+import { isSameSecret, sign } from './token.ts';
 
 /** `connect-src 'self'` includes the WebSocket of the same origin. `html` may contain inline scripts. */
 const contentSecurityPolicy = (html: string) =>

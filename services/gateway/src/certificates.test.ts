@@ -9,10 +9,10 @@ import {
   type TestAuthority,
   createTestAuthority,
   serverAuth,
-} from '../../../test/support/authority.js';
-import { eventually } from '../../../test/support/eventually.js';
+} from '../../../test/support/authority.ts';
+import { eventually } from '../../../test/support/eventually.ts';
 import type { Certificates } from '@starling/runtime/certificates';
-import { type GatewayCertificatePaths, readCertificates, watchCertificates } from './certificates.js';
+import { type GatewayCertificatePaths, readCertificates, watchCertificates } from './certificates.ts';
 
 let directory: string;
 let places: GatewayCertificatePaths;

@@ -6,8 +6,8 @@ import {
   readCertificateFiles,
   RecentRoots,
 } from '@starling/runtime/certificates';
-import { gatewayLimits } from './gateway-limits.js';
-import { pollFile, type PollFileOptions } from './poll-file.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { pollFile, type PollFileOptions } from './poll-file.ts';
 
 export interface GatewayCertificatePaths extends CertificatePaths {
   readonly cluster: string;

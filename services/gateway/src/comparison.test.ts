@@ -1,8 +1,8 @@
 import { differenceTexts, disagreementText, type NodeSummary, schemas } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { exampleOf } from '../../../test/support/schema-example.js';
-import { Comparison, disagreementOf } from './comparison.js';
-import type { Target } from './target.js';
+import { exampleOf } from '../../../test/support/schema-example.ts';
+import { Comparison, disagreementOf } from './comparison.ts';
+import type { Target } from './target.ts';
 
 const asOf = { time: '2026-12-22T14:30:00.000Z' };
 const nodes = (states: Readonly<Record<string, [NodeSummary['state'], number]>>) =>

@@ -11,10 +11,10 @@ import {
   paths,
   schemas,
 } from '@starling/contract';
-import { gatewayLimits } from './gateway-limits.js';
-import { sampleOf } from './sample-of.js';
-import { sidesOf } from './sides.js';
-import type { Target } from './target.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { sampleOf } from './sample-of.ts';
+import { sidesOf } from './sides.ts';
+import type { Target } from './target.ts';
 
 export interface ComparisonOptions {
   readonly targets: { readonly all: readonly Target[] };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { connectionCollector } from './connections.js';
-import { gatewayLimits } from './gateway-limits.js';
+import { connectionCollector } from './connections.ts';
+import { gatewayLimits } from './gateway-limits.ts';
 
 const time = '2026-12-22T14:30:00.000Z';
 const idOf = (number: number) => String(number).padStart(64, '0');

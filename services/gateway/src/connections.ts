@@ -1,7 +1,7 @@
 /** Asks the targets for their connections, so that the page can draw the mesh. Nodes do not gossip them. */
 import { compileValidator, type ConnectionsResponse, paths, type PeersResponse, schemas } from '@starling/contract';
-import { gatewayLimits } from './gateway-limits.js';
-import type { Target } from './target.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import type { Target } from './target.ts';
 
 type AskedTarget = Pick<Target, 'read'>;
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { EditorRequest } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { askEditor, hasEditor } from './editor-client.js';
+import { askEditor, hasEditor } from './editor-client.ts';
 
 const request: EditorRequest = { edit: '{}', source: 'none', entry: null, received: null };
 

@@ -7,7 +7,7 @@ import { createConnection } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import type { EditorRequest, EditorResponse } from '@starling/contract';
-import { gatewayLimits } from './gateway-limits.js';
+import { gatewayLimits } from './gateway-limits.ts';
 
 const retryMs = 100;
 

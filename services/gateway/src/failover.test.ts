@@ -1,8 +1,8 @@
 import type { Fallback, UpstreamStatus } from '@starling/contract';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Failover } from './failover.js';
-import { gatewayLimits } from './gateway-limits.js';
-import type { Target } from './target.js';
+import { Failover } from './failover.ts';
+import { gatewayLimits } from './gateway-limits.ts';
+import type { Target } from './target.ts';
 
 /** Answers at once, or after the deadline if it hangs. */
 class FakeTarget {

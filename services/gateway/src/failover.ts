@@ -4,11 +4,11 @@
  */
 import type { Fallback } from '@starling/contract';
 import type { Log } from '@starling/runtime';
-import { gatewayLimits } from './gateway-limits.js';
-import { retryDelayMs } from './retry-delay.js';
-import { sampleOf } from './sample-of.js';
-import type { Target } from './target.js';
-import type { Targets } from './targets.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { retryDelayMs } from './retry-delay.ts';
+import { sampleOf } from './sample-of.ts';
+import type { Target } from './target.ts';
+import type { Targets } from './targets.ts';
 
 export interface FailoverOptions {
   readonly targets: Pick<Targets, 'designated' | 'all'>;

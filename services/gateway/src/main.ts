@@ -6,4 +6,4 @@ import { requireOpenFiles } from '@starling/runtime/open-files';
 const minOpenFiles = 256;
 
 requireOpenFiles(minOpenFiles, 78);
-void import('./run.js');
+void import('./run.ts');

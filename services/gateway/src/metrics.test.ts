@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createGatewayMetrics } from './metrics.js';
+import { createGatewayMetrics } from './metrics.ts';
 
 it('the metrics describe the state of the gateway', async () => {
   const { registry, upstreamLosses } = createGatewayMetrics({

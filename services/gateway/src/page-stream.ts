@@ -1,7 +1,7 @@
 import type { GatewayMessage, UpstreamStatus } from '@starling/contract';
 import { WebSocketLiveness, webSocketCloseCodes } from '@starling/http';
 import type { WebSocket } from 'ws';
-import { gatewayLimits } from './gateway-limits.js';
+import { gatewayLimits } from './gateway-limits.ts';
 
 export interface PageStreamOptions {
   readonly socket: WebSocket;

@@ -1,6 +1,6 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
-import { acceptsConnections, waitWhileMachineRuns } from './patience.js';
+import { acceptsConnections, waitWhileMachineRuns } from './patience.ts';
 
 afterEach(() => void vi.useRealTimers());
 

@@ -4,7 +4,7 @@
  */
 import { connect, type LookupFunction } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { gatewayLimits } from './gateway-limits.js';
+import { gatewayLimits } from './gateway-limits.ts';
 
 /**
  * Returns whether `answered` resolves with true. Waits beyond `checkTimeoutMs` only if the machine accepts connections.

@@ -1,6 +1,6 @@
 import { formatPerson, personHeader } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { personReader, readAddressRanges } from './people.js';
+import { personReader, readAddressRanges } from './people.ts';
 
 const personOf = personReader({ userHeader: 'Remote-User', trustedProxies: ['10.0.0.0/24', '::1'] });
 const utf8 = Buffer.from('Jürgen').toString('latin1');

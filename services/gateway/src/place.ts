@@ -1,6 +1,6 @@
 /** Tells the web UI how this gateway is installed, so that the commands on its pages work as printed. */
 import type { Session } from '@starling/contract';
-import type { GatewaySettings } from './settings.js';
+import type { GatewaySettings } from './settings.ts';
 
 /** The chart names the gateway's own Service first among the allowed hosts: `NAME-ui`, `NAME-ui.NAMESPACE`, and so on. */
 export function placeOf({

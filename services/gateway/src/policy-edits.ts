@@ -5,9 +5,9 @@
 import { paths, type PolicyResponse, ProblemError } from '@starling/contract';
 import { identityOf, RememberedResults } from '@starling/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { askEditor, hasEditor } from './editor-client.js';
-import { ask, idempotencyHeaderOf, passOn, querystring } from './proxy.js';
-import type { Target } from './target.js';
+import { askEditor, hasEditor } from './editor-client.ts';
+import { ask, idempotencyHeaderOf, passOn, querystring } from './proxy.ts';
+import type { Target } from './target.ts';
 
 const schema = {
   querystring: {

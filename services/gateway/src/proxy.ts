@@ -15,10 +15,10 @@ import {
 import { idempotencyKeyOf, readerHeader, readerKeyOf } from '@starling/http';
 import { wasNeverSent } from '@starling/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Failover } from './failover.js';
-import { gatewayLimits } from './gateway-limits.js';
-import type { PersonReader } from './people.js';
-import { type Target, connectionErrorReason } from './target.js';
+import type { Failover } from './failover.ts';
+import { gatewayLimits } from './gateway-limits.ts';
+import type { PersonReader } from './people.ts';
+import { type Target, connectionErrorReason } from './target.ts';
 
 /** The answers that concern the client's request. All other answers concern only the gateway and the node. */
 const forwardedStatuses: ReadonlySet<number> = new Set([200, 400, 404, 409, 422, 507]);

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { WebSocket } from 'ws';
 import type { UpstreamStatus } from '@starling/contract';
-import { FakeSocket } from '../../../test/support/web-socket.js';
-import { gatewayLimits } from './gateway-limits.js';
-import { PageStream } from './page-stream.js';
-import { Relay } from './relay.js';
-import type { Target } from './target.js';
+import { FakeSocket } from '../../../test/support/web-socket.ts';
+import { gatewayLimits } from './gateway-limits.ts';
+import { PageStream } from './page-stream.ts';
+import { Relay } from './relay.ts';
+import type { Target } from './target.ts';
 
 class FakeTarget {
   readonly opened: FakeSocket[] = [];

@@ -1,9 +1,9 @@
 import { webSocketCloseCodes } from '@starling/http';
 import type { RawData, WebSocket } from 'ws';
-import { gatewayLimits } from './gateway-limits.js';
-import type { PageStream } from './page-stream.js';
-import { retryDelayMs } from './retry-delay.js';
-import { type Target, certificateRefusedReason, connectionErrorReason } from './target.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import type { PageStream } from './page-stream.ts';
+import { retryDelayMs } from './retry-delay.ts';
+import { type Target, certificateRefusedReason, connectionErrorReason } from './target.ts';
 
 export interface RelayOptions {
   readonly target: Target;

@@ -1,6 +1,6 @@
 import { paths } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { useGatewayRig } from '../../../test/support/gateway-rig.js';
+import { useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
 const rig = useGatewayRig();
 

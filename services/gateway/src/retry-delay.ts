@@ -1,4 +1,4 @@
-import { gatewayLimits } from './gateway-limits.js';
+import { gatewayLimits } from './gateway-limits.ts';
 
 /** Exponential back-off after so many failures in a row. Half of the delay is random, so that many gateways do not retry at the same time. */
 export function retryDelayMs(failures: number, random: () => number): number {

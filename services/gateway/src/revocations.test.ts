@@ -2,9 +2,9 @@ import { X509Certificate } from 'node:crypto';
 import { decodeCertificate } from '@starling/gossip/format';
 import { keyIdOf } from '@starling/runtime/certificates';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { id, useGatewayRig } from '../../../test/support/gateway-rig.js';
-import { followRevocations } from './revocations.js';
-import { Targets } from './targets.js';
+import { id, useGatewayRig } from '../../../test/support/gateway-rig.ts';
+import { followRevocations } from './revocations.ts';
+import { Targets } from './targets.ts';
 
 const rig = useGatewayRig();
 

@@ -1,9 +1,9 @@
 /** Follows the revocations of the network, so that the gateway does not fail over to a revoked host. */
 import { compileValidator, paths, type RevocationsResponse, schemas } from '@starling/contract';
-import { gatewayLimits } from './gateway-limits.js';
-import { sampleOf } from './sample-of.js';
-import type { Target } from './target.js';
-import type { Targets } from './targets.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { sampleOf } from './sample-of.ts';
+import type { Target } from './target.ts';
+import type { Targets } from './targets.ts';
 
 const intervalMs = 30_000;
 const isRevocationsResponse = compileValidator(schemas.revocationsResponse);

@@ -15,15 +15,15 @@ import {
 import { CertificateError } from '@starling/runtime/certificates';
 import { openMetricsPort } from '@starling/http';
 import closeWithGrace from 'close-with-grace';
-import { openAddressFile } from './address-file.js';
-import { readCertificates, watchCertificates } from './certificates.js';
-import { gatewayLimits } from './gateway-limits.js';
-import { type Gateway, openGateway } from './gateway.js';
-import { pollFile } from './poll-file.js';
-import { type GatewaySettings, SettingsError, gatewaySettingDefinitions, readGatewaySettings } from './settings.js';
-import { allNodes, TargetDiscovery } from './target-discovery.js';
-import { type TargetSettings, TargetsFileError, readTargetsFile } from './target-list.js';
-import { readTokenFile, TokenFileError } from './token.js';
+import { openAddressFile } from './address-file.ts';
+import { readCertificates, watchCertificates } from './certificates.ts';
+import { gatewayLimits } from './gateway-limits.ts';
+import { type Gateway, openGateway } from './gateway.ts';
+import { pollFile } from './poll-file.ts';
+import { type GatewaySettings, SettingsError, gatewaySettingDefinitions, readGatewaySettings } from './settings.ts';
+import { allNodes, TargetDiscovery } from './target-discovery.ts';
+import { type TargetSettings, TargetsFileError, readTargetsFile } from './target-list.ts';
+import { readTokenFile, TokenFileError } from './token.ts';
 
 /** From sysexits.h. */
 const exitCodes = { unavailable: 69, configuration: 78 } as const;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { gatewayLimits } from './gateway-limits.js';
-import { SettingsError, readGatewaySettings } from './settings.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { SettingsError, readGatewaySettings } from './settings.ts';
 
 const needed = {
   STARLING_GATEWAY_TARGETS: 'a=https://127.0.0.1:9741',

@@ -17,9 +17,9 @@ import {
   settingsMessage,
   type ValidSettingValues,
 } from '@starling/runtime';
-import { type ProxySettings, readAddressRanges } from './people.js';
-import { allNodes } from './target-discovery.js';
-import { type TargetSettings, parseTargets } from './target-list.js';
+import { type ProxySettings, readAddressRanges } from './people.ts';
+import { allNodes } from './target-discovery.ts';
+import { type TargetSettings, parseTargets } from './target-list.ts';
 
 type Values = ValidSettingValues<typeof gatewaySettingDefinitions>;
 type OptionalValues = Partial<Pick<Values, 'hint' | 'warning' | 'policyEditor'>> & ProxySettings;

@@ -1,7 +1,7 @@
 import { pageOriginHeader, paths, type Session, sessionSecretHeader } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { problemOf, type StreamClient, useGatewayRig } from '../../../test/support/gateway-rig.js';
-import { sessionCookie, sessionSecret } from './token.js';
+import { problemOf, type StreamClient, useGatewayRig } from '../../../test/support/gateway-rig.ts';
+import { sessionCookie, sessionSecret } from './token.ts';
 
 type Headers = Record<string, string>;
 

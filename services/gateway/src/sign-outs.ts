@@ -5,12 +5,12 @@
 import { json } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { apiRoutes, compileValidator, type Problem, ProblemError, type SignOutsResponse } from '@starling/contract';
-import type { Failover } from './failover.js';
-import { gatewayLimits } from './gateway-limits.js';
-import { sampleOf } from './sample-of.js';
-import { connectionErrorReason, type Target } from './target.js';
-import type { Targets } from './targets.js';
-import type { SignedSession } from './token.js';
+import type { Failover } from './failover.ts';
+import { gatewayLimits } from './gateway-limits.ts';
+import { sampleOf } from './sample-of.ts';
+import { connectionErrorReason, type Target } from './target.ts';
+import type { Targets } from './targets.ts';
+import type { SignedSession } from './token.ts';
 
 const maxIdLength = 32;
 const isSignOutsResponse = compileValidator(apiRoutes.listSignOuts.response);

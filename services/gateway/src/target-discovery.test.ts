@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TargetDiscovery } from './target-discovery.js';
+import { TargetDiscovery } from './target-discovery.ts';
 
 it('finds every node behind a host name, and keeps them while it cannot be resolved', async () => {
   let addresses: string[] | null = ['10.0.0.2', '10.0.0.1', 'fd00::1'];

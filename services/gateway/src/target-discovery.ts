@@ -1,7 +1,7 @@
 /** Finds the nodes behind a host name: the target `*=https://host:port` stands for all of them. */
 import { isIPv6 } from 'node:net';
-import { gatewayLimits } from './gateway-limits.js';
-import { isTargetName, type TargetSettings } from './target-list.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { isTargetName, type TargetSettings } from './target-list.ts';
 import { resolveWithSystem } from '@starling/runtime';
 
 export interface TargetDiscoveryOptions {

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { gatewayLimits } from './gateway-limits.js';
-import { type TargetSettings, readTargetsFile } from './target-list.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { type TargetSettings, readTargetsFile } from './target-list.ts';
 
 const configured: TargetSettings[] = [{ name: 'here', url: new URL('https://127.0.0.1:9741') }];
 let directory: string;

@@ -2,7 +2,7 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { decodeText } from '@starling/runtime';
-import { gatewayLimits } from './gateway-limits.js';
+import { gatewayLimits } from './gateway-limits.ts';
 
 export interface TargetSettings {
   readonly name: string;

@@ -16,9 +16,9 @@ import { decodeCertificate, parseSpiffeId } from '@starling/gossip/format';
 import { ReaderPool } from '@starling/http';
 import { WebSocket } from 'ws';
 import { type Certificates, keyIdOf } from '@starling/runtime/certificates';
-import { gatewayLimits } from './gateway-limits.js';
-import { acceptsConnections, waitWhileMachineRuns } from './patience.js';
-import type { TargetSettings } from './target-list.js';
+import { gatewayLimits } from './gateway-limits.ts';
+import { acceptsConnections, waitWhileMachineRuns } from './patience.ts';
+import type { TargetSettings } from './target-list.ts';
 
 const isSelfResponse = compileValidator(schemas.selfResponse);
 

@@ -1,8 +1,8 @@
 import type { LookupFunction } from 'node:net';
 import { ProblemError } from '@starling/contract';
 import type { Certificates } from '@starling/runtime/certificates';
-import type { TargetSettings } from './target-list.js';
-import { Target } from './target.js';
+import type { TargetSettings } from './target-list.ts';
+import { Target } from './target.ts';
 
 export interface TargetsOptions {
   /** At least one; the first is the designated one. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiRoutes, paths } from '@starling/contract';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { useGatewayRig } from '../../../test/support/gateway-rig.js';
+import { useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'starling-editor-'));
 const editorSocket = join(folder, 'editor');

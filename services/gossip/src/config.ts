@@ -1,9 +1,9 @@
 /** What the driver configures. Values that nobody needs to change are in limits.ts. */
-import type { Allocator } from './format/allocator.js';
-import type { NodeId } from './format/bytes.js';
-import type { Compression } from './format/compression.js';
-import type { Descriptor } from './format/descriptor.js';
-import type { Address } from './format/message.js';
+import type { Allocator } from './format/allocator.ts';
+import type { NodeId } from './format/bytes.ts';
+import type { Compression } from './format/compression.ts';
+import type { Descriptor } from './format/descriptor.ts';
+import type { Address } from './format/message.ts';
 
 /** Uniform in [0, 1). */
 export type Random = () => number;

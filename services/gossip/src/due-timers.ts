@@ -1,8 +1,8 @@
 /** Hands each timer that is due to the part of the engine that set it. */
-import { kinds } from './format/bundle.js';
-import { computeViewDigest } from './membership/view-digest.js';
-import type { Parts } from './parts.js';
-import type { EngineTimer } from './state/timers.js';
+import { kinds } from './format/bundle.ts';
+import { computeViewDigest } from './membership/view-digest.ts';
+import type { Parts } from './parts.ts';
+import type { EngineTimer } from './state/timers.ts';
 
 export function runDueTimers(parts: Parts): void {
   const { timers, nowMs } = parts.context;

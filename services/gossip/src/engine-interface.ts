@@ -1,11 +1,11 @@
 /** What the driver and the application can ask of the engine. */
-import type { EngineStatistics } from './engine-statistics.js';
-import type { NodeId } from './format/bytes.js';
-import type { Input, Now, RememberedPeer } from './input.js';
-import type { Output } from './output.js';
-import type { Capability } from './state/capabilities.js';
-import type { StoredBundle } from './state/stored-bundle.js';
-import type { EngineTimer } from './state/timers.js';
+import type { EngineStatistics } from './engine-statistics.ts';
+import type { NodeId } from './format/bytes.ts';
+import type { Input, Now, RememberedPeer } from './input.ts';
+import type { Output } from './output.ts';
+import type { Capability } from './state/capabilities.ts';
+import type { StoredBundle } from './state/stored-bundle.ts';
+import type { EngineTimer } from './state/timers.ts';
 
 export interface Wakeup {
   /** On the monotonic clock. */

@@ -1,4 +1,4 @@
-import type { Context } from './state/context.js';
+import type { Context } from './state/context.ts';
 
 /** For metrics, and for tests of the limits. */
 export interface EngineStatistics {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { CoreRig, helloOf, firstBundleOf, sampleOf, toyKey } from '../../../test/support/core-rig.js';
-import { kinds } from './format/bundle.js';
-import { limits } from './limits.js';
+import { CoreRig, helloOf, firstBundleOf, sampleOf, toyKey } from '../../../test/support/core-rig.ts';
+import { kinds } from './format/bundle.ts';
+import { limits } from './limits.ts';
 
 const peer = toyKey(14, 1);
 

@@ -2,21 +2,21 @@
  * The protocol as a state machine: an input goes in, a list of outputs comes out. The engine only dispatches; the rules are in
  * the parts that `parts.ts` connects.
  */
-import { forgetPressure } from './admission/program-limits.js';
-import type { EngineConfig } from './config.js';
-import { bundlesWithLiveSample } from './dissemination/live-samples.js';
-import { compareViews, runDueTimers } from './due-timers.js';
-import type { Engine, Wakeup } from './engine-interface.js';
-import { type EngineStatistics, storeStatisticsOf } from './engine-statistics.js';
-import type { NodeId } from './format/bytes.js';
-import { encodeFarewell } from './format/farewell.js';
-import type { Input, Now, RememberedPeer } from './input.js';
-import { dispatchMessage, onMessage } from './messages.js';
-import type { Output } from './output.js';
-import { Parts } from './parts.js';
-import type { Capability } from './state/capabilities.js';
-import type { PeerConnection } from './state/peers.js';
-import type { StoredBundle } from './state/stored-bundle.js';
+import { forgetPressure } from './admission/program-limits.ts';
+import type { EngineConfig } from './config.ts';
+import { bundlesWithLiveSample } from './dissemination/live-samples.ts';
+import { compareViews, runDueTimers } from './due-timers.ts';
+import type { Engine, Wakeup } from './engine-interface.ts';
+import { type EngineStatistics, storeStatisticsOf } from './engine-statistics.ts';
+import type { NodeId } from './format/bytes.ts';
+import { encodeFarewell } from './format/farewell.ts';
+import type { Input, Now, RememberedPeer } from './input.ts';
+import { dispatchMessage, onMessage } from './messages.ts';
+import type { Output } from './output.ts';
+import { Parts } from './parts.ts';
+import type { Capability } from './state/capabilities.ts';
+import type { PeerConnection } from './state/peers.ts';
+import type { StoredBundle } from './state/stored-bundle.ts';
 
 export type { Engine, Wakeup };
 

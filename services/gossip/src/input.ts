@@ -1,10 +1,10 @@
 /** Everything that the driver can report to the engine (docs/develop/architecture.md, "Principles"). */
-import type { BundleRecord } from './format/bundle.js';
-import type { NodeId } from './format/bytes.js';
-import type { CredentialVerdict } from './format/credential.js';
-import type { Descriptor } from './format/descriptor.js';
-import type { ProgramEvent } from './format/events.js';
-import type { Address } from './format/message.js';
+import type { BundleRecord } from './format/bundle.ts';
+import type { NodeId } from './format/bytes.ts';
+import type { CredentialVerdict } from './format/credential.ts';
+import type { Descriptor } from './format/descriptor.ts';
+import type { ProgramEvent } from './format/events.ts';
+import type { Address } from './format/message.ts';
 
 /** Unique for the life of the process. */
 export type ConnectionId = number;

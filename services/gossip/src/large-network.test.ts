@@ -11,10 +11,10 @@ import {
   sampleOf,
   sampleRecord,
   toyKey,
-} from '../../../test/support/core-rig.js';
-import { kinds } from './format/bundle.js';
-import { encodeCapabilities, protocolCapabilities } from './format/capabilities.js';
-import { limits, republishIntervalMs } from './limits.js';
+} from '../../../test/support/core-rig.ts';
+import { kinds } from './format/bundle.ts';
+import { encodeCapabilities, protocolCapabilities } from './format/capabilities.ts';
+import { limits, republishIntervalMs } from './limits.ts';
 
 const members = 1_000;
 const intervalMs = 10_000;

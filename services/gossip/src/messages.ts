@@ -1,10 +1,10 @@
 /** Decodes the message of a peer, and hands it to the part of the engine that handles its type. */
-import { decodeMessage, isUnknownMessage } from './format/codec.js';
-import { expandMessage } from './format/compression.js';
-import type { Message, Push } from './format/message.js';
-import type { Input } from './input.js';
-import type { Parts } from './parts.js';
-import type { PeerConnection } from './state/peers.js';
+import { decodeMessage, isUnknownMessage } from './format/codec.ts';
+import { expandMessage } from './format/compression.ts';
+import type { Message, Push } from './format/message.ts';
+import type { Input } from './input.ts';
+import type { Parts } from './parts.ts';
+import type { PeerConnection } from './state/peers.ts';
 
 export function onMessage(
   parts: Parts,

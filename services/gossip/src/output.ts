@@ -1,12 +1,12 @@
 /** Everything that the engine asks of the driver (`EngineRequest`) or reports to it (`EngineEvent`). Metrics, log and API are driven by the events. */
-import type { Bundle } from './format/bundle.js';
-import type { NodeId } from './format/bytes.js';
-import type { BundleReference } from './format/node-lists.js';
-import type { CredentialFacts } from './format/credential.js';
-import type { Address, MessageType } from './format/message.js';
-import type { RejectionReason } from './format/rejection-reason.js';
-import type { Channel, ConnectionId, QuestionId, RequestId } from './input.js';
-import type { ReportedLimit } from './limits.js';
+import type { Bundle } from './format/bundle.ts';
+import type { NodeId } from './format/bytes.ts';
+import type { BundleReference } from './format/node-lists.ts';
+import type { CredentialFacts } from './format/credential.ts';
+import type { Address, MessageType } from './format/message.ts';
+import type { RejectionReason } from './format/rejection-reason.ts';
+import type { Channel, ConnectionId, QuestionId, RequestId } from './input.ts';
+import type { ReportedLimit } from './limits.ts';
 
 export type EngineRequest =
   /** Answered by `connection-opened` or `dial-failed`. */

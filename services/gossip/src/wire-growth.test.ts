@@ -1,6 +1,6 @@
 /** What lets later releases add to the protocol (PROTOCOL 4.13, 4.14, 7.1, 8.8, 9.2). */
 import { describe, expect, it } from 'vitest';
-import { CoreNetwork } from '../../../test/support/core-network.js';
+import { CoreNetwork } from '../../../test/support/core-network.ts';
 import {
   bundleOf,
   CoreRig,
@@ -9,14 +9,14 @@ import {
   roleKinds,
   type ToyKey,
   toyKey,
-} from '../../../test/support/core-rig.js';
-import { kinds } from './format/bundle.js';
-import { decodeCapabilities, encodeCapabilities } from './format/capabilities.js';
-import { decodeMessage, encodeMessage } from './format/codec.js';
-import type { DigestEntry } from './format/message.js';
-import type { SubmittedRecord } from './input.js';
-import { limits } from './limits.js';
-import { hashRecord } from './state/origin.js';
+} from '../../../test/support/core-rig.ts';
+import { kinds } from './format/bundle.ts';
+import { decodeCapabilities, encodeCapabilities } from './format/capabilities.ts';
+import { decodeMessage, encodeMessage } from './format/codec.ts';
+import type { DigestEntry } from './format/message.ts';
+import type { SubmittedRecord } from './input.ts';
+import { limits } from './limits.ts';
+import { hashRecord } from './state/origin.ts';
 
 const peer = toyKey(15, 1);
 const other = toyKey(15, 2);

@@ -1,8 +1,8 @@
 import net from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { eventually } from '../../../test/support/eventually.js';
-import { hasLoopbackRange, loopbackSkipReason } from '../../../test/support/linux-only.js';
-import { ConnectionLimiter } from './connection-limiter.js';
+import { eventually } from '../../../test/support/eventually.ts';
+import { hasLoopbackRange, loopbackSkipReason } from '../../../test/support/linux-only.ts';
+import { ConnectionLimiter } from './connection-limiter.ts';
 
 const host = '127.0.0.1';
 let server: net.Server;

@@ -1,8 +1,8 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
-import { createTestAuthority } from '../../../test/support/authority.js';
-import { createHttpApp, listen } from './http-app.js';
+import { createTestAuthority } from '../../../test/support/authority.ts';
+import { createHttpApp, listen } from './http-app.ts';
 
 const host = '127.0.0.1';
 

@@ -5,11 +5,11 @@ import fastifyWebsocket, { type WebSocket } from '@fastify/websocket';
 import { ProblemError, clientErrorResponse, paths, problemFromError, problemMediaType } from '@starling/contract';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { HostPort } from '@starling/runtime';
-import { ConnectionLimiter } from './connection-limiter.js';
-import { checkRepeatedHeaders } from './host-check.js';
-import { schemaController, validateParametersLazily } from './lazy-validation.js';
-import { createLimitedServer, type ServerLimits } from './limited-server.js';
-import { streamUpgrades } from './stream-upgrades.js';
+import { ConnectionLimiter } from './connection-limiter.ts';
+import { checkRepeatedHeaders } from './host-check.ts';
+import { schemaController, validateParametersLazily } from './lazy-validation.ts';
+import { createLimitedServer, type ServerLimits } from './limited-server.ts';
+import { streamUpgrades } from './stream-upgrades.ts';
 
 export interface HttpAppOptions {
   readonly limits: ServerLimits & {

@@ -4,9 +4,9 @@ import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ProblemError } from '@starling/contract';
-import { eventually } from '../../../test/support/eventually.js';
-import { sendRequest } from '../../../test/support/http-response.js';
-import { type MetricsPort, type MetricsPortOptions, metricsPortLimits, openMetricsPort } from './metrics-port.js';
+import { eventually } from '../../../test/support/eventually.ts';
+import { sendRequest } from '../../../test/support/http-response.ts';
+import { type MetricsPort, type MetricsPortOptions, metricsPortLimits, openMetricsPort } from './metrics-port.ts';
 
 const host = '127.0.0.1';
 const prometheus = 'text/plain; version=0.0.4; charset=utf-8';

@@ -7,10 +7,10 @@ import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import { ProblemError, hostName, isLoopbackName, problems } from '@starling/contract';
 import { chunksInSlices, type HostPort } from '@starling/runtime';
-import { ConnectionLimiter } from './connection-limiter.js';
-import { checkLoopbackHost, checkRepeatedHeaders } from './host-check.js';
-import { createLimitedServer, listenOn } from './limited-server.js';
-import { type Place, ReaderPool } from './reader-pool.js';
+import { ConnectionLimiter } from './connection-limiter.ts';
+import { checkLoopbackHost, checkRepeatedHeaders } from './host-check.ts';
+import { createLimitedServer, listenOn } from './limited-server.ts';
+import { type Place, ReaderPool } from './reader-pool.ts';
 
 export const metricsPortLimits = {
   maxBodyBytes: 1_024,

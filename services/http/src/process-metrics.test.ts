@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 import { it } from 'vitest';
-import { eventually } from '../../../test/support/eventually.js';
-import { monitorDelays } from './process-metrics.js';
+import { eventually } from '../../../test/support/eventually.ts';
+import { monitorDelays } from './process-metrics.ts';
 
 it('measures how late timers run while the event loop is blocked', async () => {
   const registry = new Registry();

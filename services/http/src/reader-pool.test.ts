@@ -1,6 +1,6 @@
 import { PassThrough, Writable } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { type Place, ReaderPool } from './reader-pool.js';
+import { type Place, ReaderPool } from './reader-pool.ts';
 
 const graceMs = 400;
 const never = new AbortController().signal;

@@ -2,7 +2,7 @@ import http from 'node:http';
 import net from 'node:net';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { streamUpgrades } from './stream-upgrades.js';
+import { streamUpgrades } from './stream-upgrades.ts';
 
 const host = '127.0.0.1';
 /** Together more than all buffers between server and client hold. */

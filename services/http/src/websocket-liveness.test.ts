@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { FakeSocket } from '../../../test/support/web-socket.js';
-import { WebSocketLiveness } from './websocket-liveness.js';
-import type { WebSocket } from './index.js';
+import { FakeSocket } from '../../../test/support/web-socket.ts';
+import { WebSocketLiveness } from './websocket-liveness.ts';
+import type { WebSocket } from './index.ts';
 
 const options = { pingIntervalMs: 1_000, maxSilenceMs: 2_000, minBytesPerSecond: 1_000 };
 let socket: FakeSocket;

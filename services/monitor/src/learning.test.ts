@@ -1,16 +1,16 @@
 /** Every part that learns what is usual keeps the contract in platform/learning.ts. A new part needs a row in `parts`. */
 import { describe, expect, it } from 'vitest';
-import { Attempts } from './core/verdicts/attempts.js';
-import { DelayWindow } from './members/links/delay-window.js';
-import { MemoryHost } from '../../telemetry/src/machine/memory-host.fixture.js';
-import { Surge } from './traffic/dependencies/counters.js';
-import { EntrancePast } from './traffic/entrances/entrance-past.js';
-import { LogJudge } from './traffic/examination/log-judge.js';
-import { RecentSymptoms } from './traffic/examination/recent-symptoms.js';
-import type { Connection } from './traffic/examination/sockets.js';
-import { WaitJudge } from './traffic/examination/waits.js';
-import { CounterJudge } from './traffic/requests/counter-judge.js';
-import { type Counts, noCounts } from './traffic/requests/counts.js';
+import { Attempts } from './core/verdicts/attempts.ts';
+import { DelayWindow } from './members/links/delay-window.ts';
+import { MemoryHost } from '../../telemetry/src/machine/memory-host.fixture.ts';
+import { Surge } from './traffic/dependencies/counters.ts';
+import { EntrancePast } from './traffic/entrances/entrance-past.ts';
+import { LogJudge } from './traffic/examination/log-judge.ts';
+import { RecentSymptoms } from './traffic/examination/recent-symptoms.ts';
+import type { Connection } from './traffic/examination/sockets.ts';
+import { WaitJudge } from './traffic/examination/waits.ts';
+import { CounterJudge } from './traffic/requests/counter-judge.ts';
+import { type Counts, noCounts } from './traffic/requests/counts.ts';
 
 /** The state of the world in one step. */
 interface Moment {

@@ -2,10 +2,10 @@
 import { groupByEach, type TimelineEvent } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { EventSelection, NetworkReader, WasDown } from '@starling/telemetry/view/network-reader';
-import { eventsOfIncident, startTypeOf } from './core/incidents/events.js';
-import type { LoggedIncident } from './core/incidents/incident.js';
-import { withdrawalsKind } from './core/rules/withdrawals.js';
-import { recordedIncidents } from './recorded-incidents.js';
+import { eventsOfIncident, startTypeOf } from './core/incidents/events.ts';
+import type { LoggedIncident } from './core/incidents/incident.ts';
+import { withdrawalsKind } from './core/rules/withdrawals.ts';
+import { recordedIncidents } from './recorded-incidents.ts';
 
 const outageTypes: ReadonlySet<TimelineEvent['type']> = new Set(['suspect', 'failed', 'left']);
 

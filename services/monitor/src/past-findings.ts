@@ -1,10 +1,10 @@
 /** Reconstructs the findings of a past moment from the incident log. */
 import { type Finding, groupByEach, sortFindings } from '@starling/contract';
-import { finderViewOf, type NetworkSnapshot, withText } from './core/findings/finder.js';
-import { mergeLostPlaces } from './members/presence/lost-places.js';
-import { findingsOf } from './status-findings.js';
-import { endOf, type LoggedIncident } from './core/incidents/incident.js';
-import { isSameProblem } from './recorded-incidents.js';
+import { finderViewOf, type NetworkSnapshot, withText } from './core/findings/finder.ts';
+import { mergeLostPlaces } from './members/presence/lost-places.ts';
+import { findingsOf } from './status-findings.ts';
+import { endOf, type LoggedIncident } from './core/incidents/incident.ts';
+import { isSameProblem } from './recorded-incidents.ts';
 
 /**
  * Returns the findings that were active at a past moment: from this node's incident log, and from the other nodes'

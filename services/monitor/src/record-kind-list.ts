@@ -1,6 +1,6 @@
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
-import * as monitorKinds from './record-kinds.js';
+import * as monitorKinds from './record-kinds.ts';
 
 /** Every kind of record that a full node publishes and reads, sorted by name. */
 export const recordKinds: readonly RecordKind[] = [...telemetryKinds, ...Object.values(monitorKinds)].sort((a, b) =>

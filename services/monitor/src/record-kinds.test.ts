@@ -2,12 +2,12 @@
 import { submissionLimits } from '@starling/gossip';
 import { kinds } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
-import { rulesKind } from './core/rules/rules-record.js';
+import { rulesKind } from './core/rules/rules-record.ts';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
-import { notificationsKind } from './records/notification-records.js';
+import { notificationsKind } from './records/notification-records.ts';
 import { recapKind } from '@starling/telemetry/history/format/recap';
-import { recordKinds } from './record-kind-list.js';
-import { entrancesKind } from './records/entrances/record.js';
+import { recordKinds } from './record-kind-list.ts';
+import { entrancesKind } from './records/entrances/record.ts';
 import { encodeWithin } from '@starling/telemetry/records/shrinking';
 
 const extendedKinds = [

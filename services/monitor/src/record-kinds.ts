@@ -1,25 +1,25 @@
 /** The list of the kinds of records that the monitor publishes, one line each. */
-export { clusterHealthKind } from './kubernetes/cluster-health/record.js';
-export { rulesKind } from './core/rules/rules-record.js';
-export { programConditionsKind } from './core/rules/programs/record.js';
-export { withdrawalsKind } from './core/rules/withdrawals.js';
-export { consumersKind } from './host/consumers/record.js';
-export { containersKind } from './kubernetes/pods/record.js';
-export { dependenciesKind } from './records/used-ports.js';
-export { clientTraitsKind } from './traffic/dependencies/traits.js';
-export { localServicesKind } from './traffic/common/local-services-record.js';
-export { servedPortsKind } from './records/served-ports.js';
-export { resolverHealthKind } from './host/expectations/resolver-health.js';
-export { expectationsKind, retireRequestsKind } from './host/expectations/record.js';
-export { machinesKind } from './records/kubernetes/machines-record.js';
-export { linksKind } from './members/links/record.js';
-export { notificationsKind, receiversKind, senderKind } from './records/notification-records.js';
-export { receiptsKind } from './alerting/common/receipts-record.js';
-export { silencesKind } from './alerting/silences/record.js';
-export { incidentNotesKind } from './past/reports/record.js';
-export { lostSendersKind } from './alerting/notifications/lost-senders-record.js';
-export { pageKind } from './alerting/notifications/page-record.js';
-export { outagesKind } from './members/presence/flapping.js';
+export { clusterHealthKind } from './kubernetes/cluster-health/record.ts';
+export { rulesKind } from './core/rules/rules-record.ts';
+export { programConditionsKind } from './core/rules/programs/record.ts';
+export { withdrawalsKind } from './core/rules/withdrawals.ts';
+export { consumersKind } from './host/consumers/record.ts';
+export { containersKind } from './kubernetes/pods/record.ts';
+export { dependenciesKind } from './records/used-ports.ts';
+export { clientTraitsKind } from './traffic/dependencies/traits.ts';
+export { localServicesKind } from './traffic/common/local-services-record.ts';
+export { servedPortsKind } from './records/served-ports.ts';
+export { resolverHealthKind } from './host/expectations/resolver-health.ts';
+export { expectationsKind, retireRequestsKind } from './host/expectations/record.ts';
+export { machinesKind } from './records/kubernetes/machines-record.ts';
+export { linksKind } from './members/links/record.ts';
+export { notificationsKind, receiversKind, senderKind } from './records/notification-records.ts';
+export { receiptsKind } from './alerting/common/receipts-record.ts';
+export { silencesKind } from './alerting/silences/record.ts';
+export { incidentNotesKind } from './past/reports/record.ts';
+export { lostSendersKind } from './alerting/notifications/lost-senders-record.ts';
+export { pageKind } from './alerting/notifications/page-record.ts';
+export { outagesKind } from './members/presence/flapping.ts';
 export {
   checkQualityKind,
   errorPagesKind,
@@ -27,22 +27,22 @@ export {
   lastPassesKind,
   steadyVotesKind,
   votesKind,
-} from './traffic/checks/record.js';
-export { entrancesKind } from './records/entrances/record.js';
-export { reachedPortsKind } from './traffic/entrances/reached-ports.js';
-export { usualWaitsKind } from './traffic/examination/record.js';
-export { requestCountsKind } from './records/request-counts.js';
-export { listeningPeersKind, stallsKind } from './records/stalls.js';
-export { policyKind, policyStatusKind } from './core/policy/record.js';
-export { journalKind } from './past/changes/record.js';
-export { workloadsKind } from './records/kubernetes/workloads-record.js';
-export { portUnitsKind, suspicionsKind } from './host/expectations/evidence.js';
-export { clusterDetailsKind } from './kubernetes/cluster-health/details-record.js';
-export { endingsKind } from './host/expectations/endings.js';
-export { conditionFactsKind } from './core/rules/facts.js';
-export { podReportsKind, serviceReportsKind } from './traffic/common/service-reports.js';
-export { podEdgesKind } from './records/kubernetes/pod-edges.js';
-export { servicesKind } from './host/consumers/services-record.js';
-export { containerStatesKind } from './records/container-states.js';
-export { containerLinksKind } from './traffic/dependencies/containers/links.js';
-export { cutKind } from './records/cut-record.js';
+} from './traffic/checks/record.ts';
+export { entrancesKind } from './records/entrances/record.ts';
+export { reachedPortsKind } from './traffic/entrances/reached-ports.ts';
+export { usualWaitsKind } from './traffic/examination/record.ts';
+export { requestCountsKind } from './records/request-counts.ts';
+export { listeningPeersKind, stallsKind } from './records/stalls.ts';
+export { policyKind, policyStatusKind } from './core/policy/record.ts';
+export { journalKind } from './past/changes/record.ts';
+export { workloadsKind } from './records/kubernetes/workloads-record.ts';
+export { portUnitsKind, suspicionsKind } from './host/expectations/evidence.ts';
+export { clusterDetailsKind } from './kubernetes/cluster-health/details-record.ts';
+export { endingsKind } from './host/expectations/endings.ts';
+export { conditionFactsKind } from './core/rules/facts.ts';
+export { podReportsKind, serviceReportsKind } from './traffic/common/service-reports.ts';
+export { podEdgesKind } from './records/kubernetes/pod-edges.ts';
+export { servicesKind } from './host/consumers/services-record.ts';
+export { containerStatesKind } from './records/container-states.ts';
+export { containerLinksKind } from './traffic/dependencies/containers/links.ts';
+export { cutKind } from './records/cut-record.ts';

@@ -1,17 +1,17 @@
 /** Derives incidents from another node's published history, to cover the time in which this node was not running. */
 import { type Finding, incidentIdOf, type NodeStatus, printable } from '@starling/contract';
-import { isAbsence } from './core/findings/finding-kinds.js';
-import { ruleOf } from './core/rules/overflow.js';
-import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.js';
-import { completeFinding, type FindingDraft } from './core/findings/finder.js';
+import { isAbsence } from './core/findings/finding-kinds.ts';
+import { ruleOf } from './core/rules/overflow.ts';
+import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.ts';
+import { completeFinding, type FindingDraft } from './core/findings/finder.ts';
 import type { Incident } from '@starling/telemetry/history/format/recap';
 import {
   defaultShutdownGraceMs,
   shutdownText,
   statementOfMissing,
   statementOfShutdown,
-} from './members/presence/findings.js';
-import { endOf, type LoggedIncident } from './core/incidents/incident.js';
+} from './members/presence/findings.ts';
+import { endOf, type LoggedIncident } from './core/incidents/incident.ts';
 
 /**
  * A downtime must be at least this long to count as an incident. A crash is dated by the node's last save, which may be

@@ -9,9 +9,9 @@ import {
   type ServiceStatus,
   toneOfHostService,
 } from '@starling/contract';
-import { type ServiceGraph, serviceNameOf } from './core/causes/service-graph.js';
-import { parseSubject, subjectId } from './core/causes/subject.js';
-import { stripMinutes, stripSince, withSpans } from './service-strips.js';
+import { type ServiceGraph, serviceNameOf } from './core/causes/service-graph.ts';
+import { parseSubject, subjectId } from './core/causes/subject.ts';
+import { stripMinutes, stripSince, withSpans } from './service-strips.ts';
 
 /** Nodes measure their services every 30 s, so an older list no longer says what runs now. */
 const freshMs = 150_000;

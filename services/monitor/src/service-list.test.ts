@@ -1,7 +1,7 @@
 import { type HostServicesResponse, inState } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf, graphOf } from './core/causes/service-graph.fixture.js';
-import { listServices, type ServiceSources } from './service-list.js';
+import { findingOf, graphOf } from './core/causes/service-graph.fixture.ts';
+import { listServices, type ServiceSources } from './service-list.ts';
 
 const nowMs = Date.UTC(2027, 0, 10, 12, 10);
 

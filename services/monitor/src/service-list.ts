@@ -20,13 +20,13 @@ import {
   type ServiceStatus,
   type WorkloadsResponse,
 } from '@starling/contract';
-import { ServiceGraph } from './core/causes/service-graph.js';
-import { parseSubject, subjectId } from './core/causes/subject.js';
-import { kindOf } from './core/findings/finding-kinds.js';
-import { endOf, type LoggedIncident } from './core/incidents/incident.js';
-import { serviceOfRule } from './past/common/selected-series.js';
-import { checkDraft, type Draft, hostDrafts, type Job, jobDraft, workloadDraft } from './service-drafts.js';
-import { stripMinutes, stripSince, withIncidents } from './service-strips.js';
+import { ServiceGraph } from './core/causes/service-graph.ts';
+import { parseSubject, subjectId } from './core/causes/subject.ts';
+import { kindOf } from './core/findings/finding-kinds.ts';
+import { endOf, type LoggedIncident } from './core/incidents/incident.ts';
+import { serviceOfRule } from './past/common/selected-series.ts';
+import { checkDraft, type Draft, hostDrafts, type Job, jobDraft, workloadDraft } from './service-drafts.ts';
+import { stripMinutes, stripSince, withIncidents } from './service-strips.ts';
 
 const maxServices = 2_000;
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { groupByCause, headlineOf, type NodeSummary, titleOf, traitsOf } from '@starling/contract';
-import { findingsOf } from './status-findings.js';
+import { findingsOf } from './status-findings.ts';
 
 const now = '2026-12-18T15:00:00.000Z';
 const failed = { state: 'failed', missingSince: '2026-12-18T14:22:00Z' } as const;

@@ -3,9 +3,9 @@
  * records.
  */
 import type { Finding } from '@starling/contract';
-import { conditionFindings } from './core/rules/findings.js';
-import { type Finder, finderViewOf, type NetworkSnapshot, runFinders } from './core/findings/finder.js';
-import { membershipFindings } from './members/presence/findings.js';
+import { conditionFindings } from './core/rules/findings.ts';
+import { type Finder, finderViewOf, type NetworkSnapshot, runFinders } from './core/findings/finder.ts';
+import { membershipFindings } from './members/presence/findings.ts';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
 

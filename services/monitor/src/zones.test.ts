@@ -1,7 +1,7 @@
 import { type NodeStatus, traitsOf, zoneOf } from '@starling/contract';
 import { encodeDescriptor, readZone } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { senderViewOf } from './alerting/notifications/sender-view.js';
+import { senderViewOf } from './alerting/notifications/sender-view.ts';
 
 const kubernetesLabel = 'topology.kubernetes.io/zone';
 

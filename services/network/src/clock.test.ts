@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createClock } from './clock.js';
+import { createClock } from './clock.ts';
 
 it('counts the time in which the machine slept, but no change of the wall clock', () => {
   const hourMs = 3_600_000;

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { expect, it } from 'vitest';
-import { exitCodes, listenError } from './errors.js';
+import { exitCodes, listenError } from './errors.ts';
 
 it('names the setting of the address for errors of the system, but not for those of libraries', async () => {
   const server = createServer().listen(0, '192.0.2.1');

@@ -27,25 +27,25 @@ import {
   type StoredFileOptions,
   type TimerScheduler,
 } from '@starling/runtime';
-import type { CertificateSource } from './certificates/certificate-source.js';
-import { clusterTagOf } from './certificates/credential.js';
-import { startRenewal } from './certificates/renewal.js';
-import { RevocationFilter } from './certificates/revoked.js';
-import type { Clock } from './clock.js';
-import { AdvertisedAddress } from './discovery/advertised-address.js';
-import { type Discovery, openDiscovery, seedAddressesFile } from './discovery/discovery.js';
-import { LanIdentifier } from './discovery/lan-id.js';
-import { PeerAddresses, peerAddressesFile } from './discovery/peer-addresses.js';
-import { Driver, type DriverOptions } from './driver/driver.js';
-import { zlibCompression } from './driver/zlib-compression.js';
-import { StartError } from './errors.js';
-import type { Identity } from './identity/identity.js';
-import type { NetworkLog } from './log.js';
-import { MemberList } from './members/member-list.js';
-import { memoryFile, NetworkMemory, type NetworkMemoryOptions } from './members/network-memory.js';
-import { Succession } from './members/succession.js';
-import type { SecuredParts } from './secured-parts.js';
-import type { NetworkSettings } from './settings.js';
+import type { CertificateSource } from './certificates/certificate-source.ts';
+import { clusterTagOf } from './certificates/credential.ts';
+import { startRenewal } from './certificates/renewal.ts';
+import { RevocationFilter } from './certificates/revoked.ts';
+import type { Clock } from './clock.ts';
+import { AdvertisedAddress } from './discovery/advertised-address.ts';
+import { type Discovery, openDiscovery, seedAddressesFile } from './discovery/discovery.ts';
+import { LanIdentifier } from './discovery/lan-id.ts';
+import { PeerAddresses, peerAddressesFile } from './discovery/peer-addresses.ts';
+import { Driver, type DriverOptions } from './driver/driver.ts';
+import { zlibCompression } from './driver/zlib-compression.ts';
+import { StartError } from './errors.ts';
+import type { Identity } from './identity/identity.ts';
+import type { NetworkLog } from './log.ts';
+import { MemberList } from './members/member-list.ts';
+import { memoryFile, NetworkMemory, type NetworkMemoryOptions } from './members/network-memory.ts';
+import { Succession } from './members/succession.ts';
+import type { SecuredParts } from './secured-parts.ts';
+import type { NetworkSettings } from './settings.ts';
 
 /** What a member takes from its process. A test replaces these parts, and so runs a member in virtual time. */
 export interface MemberResources {

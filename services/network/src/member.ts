@@ -4,9 +4,9 @@
  */
 import type { Address, ConnectionId, Engine, Input, NodeId, RevokedIds, SeedList } from '@starling/gossip';
 import type { LinkReading } from '@starling/runtime';
-import type { RevocationFilter } from './certificates/revoked.js';
-import { type Application, LocalMember, type MemberResources } from './local-member.js';
-import type { ConnectionStatistics, TransportGauges } from './transport/transport.js';
+import type { RevocationFilter } from './certificates/revoked.ts';
+import { type Application, LocalMember, type MemberResources } from './local-member.ts';
+import type { ConnectionStatistics, TransportGauges } from './transport/transport.ts';
 
 /** The inputs of the engine that an application may give. input.ts of the gossip explains each input. */
 type EngineCommand = Extract<

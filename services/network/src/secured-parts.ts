@@ -1,18 +1,18 @@
 /** Connects the key and the certificates of a member to its transport, and to the checks of other members' records. */
 import { equalBytes } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import type { CertificateSource } from './certificates/certificate-source.js';
-import { clusterTagOf, verifyCredential } from './certificates/credential.js';
-import type { RevocationFilter } from './certificates/revoked.js';
-import type { DriverOptions } from './driver/driver.js';
-import { StartError, withListenErrors } from './errors.js';
-import type { Identity } from './identity/identity.js';
-import { createSignatureVerifier } from './identity/verify-signature.js';
-import { claimedFactsOf } from './members/claimed-facts.js';
-import type { NetworkSettings } from './settings.js';
-import { openTransport } from './transport/dual-transport.js';
-import { loadQuicCertificateCheck } from './transport/quic-transport.js';
-import type { TransportOptions } from './transport/transport.js';
+import type { CertificateSource } from './certificates/certificate-source.ts';
+import { clusterTagOf, verifyCredential } from './certificates/credential.ts';
+import type { RevocationFilter } from './certificates/revoked.ts';
+import type { DriverOptions } from './driver/driver.ts';
+import { StartError, withListenErrors } from './errors.ts';
+import type { Identity } from './identity/identity.ts';
+import { createSignatureVerifier } from './identity/verify-signature.ts';
+import { claimedFactsOf } from './members/claimed-facts.ts';
+import type { NetworkSettings } from './settings.ts';
+import { openTransport } from './transport/dual-transport.ts';
+import { loadQuicCertificateCheck } from './transport/quic-transport.ts';
+import type { TransportOptions } from './transport/transport.ts';
 
 /** The parts of the driver that need the key of the node or its certificates. */
 export type SecuredParts = Pick<DriverOptions, 'openTransport' | 'sign' | 'verifySignature' | 'verifyCredential'>;

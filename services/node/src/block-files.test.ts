@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { blockFilesIn } from './block-files.js';
+import { blockFilesIn } from './block-files.ts';
 
 it('a file keeps its size and its bytes, also after it was cut short, and a folder in its place is an error', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-blocks-'));

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { createTestAuthority } from '../../../test/support/authority.js';
-import { eventually } from '../../../test/support/eventually.js';
-import { composeNode } from './compose.js';
-import { Driver } from '../../network/src/driver/driver.js';
+import { createTestAuthority } from '../../../test/support/authority.ts';
+import { eventually } from '../../../test/support/eventually.ts';
+import { composeNode } from './compose.ts';
+import { Driver } from '../../network/src/driver/driver.ts';
 import { createLog } from '@starling/runtime';
-import { readSettings } from './monitor/settings.js';
+import { readSettings } from './monitor/settings.ts';
 
 // Unit tests share their workers. A module that an earlier file has loaded would not see the mock.
 vi.hoisted(() => vi.resetModules());
@@ -18,7 +18,7 @@ const api = vi.hoisted(() => {
   const close = vi.fn(() => new Promise<void>((resolve) => (ending.end = resolve)));
   return { close, ending };
 });
-vi.mock('./api/api.js', () => ({
+vi.mock('./api/api.ts', () => ({
   startApi: () =>
     Promise.resolve({ address: { host: '127.0.0.1', port: 1 }, streams: 0, reload: () => undefined, close: api.close }),
 }));

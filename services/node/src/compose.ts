@@ -14,19 +14,19 @@ import {
   withListenErrors,
 } from '@starling/network';
 import { Checkpoints } from '@starling/telemetry/saving/checkpoints';
-import { blockFilesIn } from './block-files.js';
-import type { Settings } from './own-settings.js';
-import { telemetryOnlyMode } from './telemetry-only.js';
-import { UnsavedFiles } from './unsaved-files.js';
-import type { NodeBase } from './wiring/base.js';
-import type { ProcessContext } from './wiring/resources.js';
-import { RunningFeatures } from './wiring/features.js';
-import { createGossip } from './wiring/gossip.js';
-import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.js';
-import { startMeasuring } from './wiring/measuring.js';
-import { MetricsEndpoint } from './wiring/metrics-endpoint.js';
-import type { NodeMode, OnStop, RunningMode } from './wiring/mode.js';
-import { systemPlatform } from './wiring/platform.js';
+import { blockFilesIn } from './block-files.ts';
+import type { Settings } from './own-settings.ts';
+import { telemetryOnlyMode } from './telemetry-only.ts';
+import { UnsavedFiles } from './unsaved-files.ts';
+import type { NodeBase } from './wiring/base.ts';
+import type { ProcessContext } from './wiring/resources.ts';
+import { RunningFeatures } from './wiring/features.ts';
+import { createGossip } from './wiring/gossip.ts';
+import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.ts';
+import { startMeasuring } from './wiring/measuring.ts';
+import { MetricsEndpoint } from './wiring/metrics-endpoint.ts';
+import type { NodeMode, OnStop, RunningMode } from './wiring/mode.ts';
+import { systemPlatform } from './wiring/platform.ts';
 
 export interface RunningNode {
   /** Tells the peers that this node leaves, then stops everything. */
@@ -56,7 +56,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     else context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`);
   });
   try {
-    const monitor = settings.isTelemetryOnly ? null : await import('./monitor/monitor.js');
+    const monitor = settings.isTelemetryOnly ? null : await import('./monitor/monitor.ts');
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
     const mode = (await monitor?.openMonitorMode(version, kubernetesApi)) ?? telemetryOnlyMode;

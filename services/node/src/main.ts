@@ -5,4 +5,4 @@ import { requireOpenFiles } from '@starling/runtime/open-files';
 const minOpenFiles = 256;
 
 requireOpenFiles(minOpenFiles, 78);
-void import('./run.js');
+void import('./run.ts');

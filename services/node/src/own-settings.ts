@@ -28,13 +28,13 @@ import {
   type ValidSettingValues,
   variableOf,
 } from '@starling/runtime';
-import { type ApiSettings, apiSettingDefinitions, apiSettingsOf } from './api-settings.js';
+import { type ApiSettings, apiSettingDefinitions, apiSettingsOf } from './api-settings.ts';
 import {
   discoverySettingDefinitions,
   kubernetesName,
   type KubernetesSettings,
   readKubernetes,
-} from './kubernetes-settings.js';
+} from './kubernetes-settings.ts';
 
 /** URLs without a user or password, because errors name them. */
 function readExporterUrls(text: string): Result<readonly string[]> {

@@ -3,9 +3,9 @@ import { setTimeout } from 'node:timers/promises';
 import { exitCodes, StartError } from '@starling/network';
 import { createLog, ignoreSignals, LogOutput, settingsHelp, skippedSignals, V8Tuning } from '@starling/runtime';
 import closeWithGrace from 'close-with-grace';
-import { composeNode } from './compose.js';
-import { asksForTelemetryOnly, withoutSecrets } from './own-settings.js';
-import { readTelemetryOnlySettings } from './telemetry-only.js';
+import { composeNode } from './compose.ts';
+import { asksForTelemetryOnly, withoutSecrets } from './own-settings.ts';
+import { readTelemetryOnlySettings } from './telemetry-only.ts';
 
 /**
  * The process exits after this time even if the node has not stopped. A stop usually takes less than 2 s, but a machine
@@ -24,7 +24,7 @@ async function main(): Promise<void> {
   const args = process.argv.slice(2);
   // The monitor loads before V8's flags change, because V8 rejects the code cache of other flags.
   const needsMonitor = args.includes('--help') || !asksForTelemetryOnly(process.env, args);
-  const monitor = needsMonitor ? await import('./monitor/monitor.js') : null;
+  const monitor = needsMonitor ? await import('./monitor/monitor.ts') : null;
   const help = monitor && settingsHelp(monitor.settingDefinitions, args);
   if (help !== null) return void process.stdout.write(help);
   const v8Tuning = new V8Tuning();

@@ -2,9 +2,9 @@ import { recordKinds } from '@starling/monitor/record-kind-list';
 import { withdrawalsKind } from '@starling/monitor/core/rules/withdrawals';
 import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import { expect, it } from 'vitest';
-import { createView, other } from '../../../test/support/network-view.js';
-import { commonHandlers } from './monitor/common-handlers.js';
-import { telemetryOnlyMode } from './telemetry-only.js';
+import { createView, other } from '../../../test/support/network-view.ts';
+import { commonHandlers } from './monitor/common-handlers.ts';
+import { telemetryOnlyMode } from './telemetry-only.ts';
 
 it('a node with telemetry only announces exactly the kinds of a full node', () => {
   const listOf = (kinds: readonly KnownKind[]): string[] => kinds.map(({ name, number }) => `${name} ${number}`).sort();

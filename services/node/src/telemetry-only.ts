@@ -8,12 +8,12 @@ import { settingsOfList } from '@starling/telemetry/feature/feature-list';
 import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
 import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { MonitorHandlers } from './api/api-types.js';
-import { monitorKindNumbers } from './monitor-kind-numbers.js';
-import { monitorSettingNames } from './monitor-setting-names.js';
-import { type Environment, readSettingsWith, type Settings } from './own-settings.js';
-import { featureResources } from './wiring/features.js';
-import type { NodeMode } from './wiring/mode.js';
+import type { MonitorHandlers } from './api/api-types.ts';
+import { monitorKindNumbers } from './monitor-kind-numbers.ts';
+import { monitorSettingNames } from './monitor-setting-names.ts';
+import { type Environment, readSettingsWith, type Settings } from './own-settings.ts';
+import { featureResources } from './wiring/features.ts';
+import type { NodeMode } from './wiring/mode.ts';
 
 export const telemetryOnlyMode: NodeMode = {
   kinds: [...telemetryKinds, ...Object.entries(monitorKindNumbers).map(([name, number]) => ({ name, number }))],
@@ -32,7 +32,7 @@ export const telemetryOnlyMode: NodeMode = {
 /** These routes show the incidents and records of full nodes, so their first request loads a part of the monitor. */
 function handlersOnDemand(view: NetworkReader, clock: { now(): Now }): MonitorHandlers {
   const load = async (): Promise<MonitorHandlers> =>
-    (await import('./monitor/common-handlers.js')).commonHandlers(view, () => [], clock);
+    (await import('./monitor/common-handlers.ts')).commonHandlers(view, () => [], clock);
   return {
     nodesAt: async (at) => (await load()).nodesAt(at),
     listEvents: async (request) => (await load()).listEvents(request),

@@ -1,7 +1,7 @@
 import { TimerScheduler } from '@starling/runtime';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { MemoryBlocks } from '../../telemetry/src/feature/block-storage.fixture.js';
-import { UnsavedFiles } from './unsaved-files.js';
+import { MemoryBlocks } from '../../telemetry/src/feature/block-storage.fixture.ts';
+import { UnsavedFiles } from './unsaved-files.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { type AddressFile, AddressMemory, addressMemoryLimits, type ResolveHost } from './address-memory.js';
+import { type AddressFile, AddressMemory, addressMemoryLimits, type ResolveHost } from './address-memory.ts';
 
 afterEach(() => void vi.useRealTimers());
 

@@ -1,6 +1,6 @@
 import { isIP, SocketAddress } from 'node:net';
 
-export { isLoopbackName } from './basics/index.js';
+export { isLoopbackName } from './basics/index.ts';
 
 export interface HostPort {
   /** An IP address, without brackets. */

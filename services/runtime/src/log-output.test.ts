@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { eventually } from '../../../test/support/eventually.js';
-import { LogOutput } from './log-output.js';
+import { eventually } from '../../../test/support/eventually.ts';
+import { LogOutput } from './log-output.ts';
 
 /** A reader that stalls until `proceed` is called. */
 class Reader extends Writable {

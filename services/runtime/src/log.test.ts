@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type LogOptions, createLog } from './log.js';
+import { type LogOptions, createLog } from './log.ts';
 
 let lines: string[];
 

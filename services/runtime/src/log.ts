@@ -1,5 +1,5 @@
 import { type DestinationStream, type Level, type Logger, pino, stdTimeFunctions } from 'pino';
-import { parseJson, printable } from './basics/index.js';
+import { parseJson, printable } from './basics/index.ts';
 
 export type Log = Logger;
 export type { Level };

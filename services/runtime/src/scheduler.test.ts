@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { TaskGroup, TimerScheduler, withDeadline } from './scheduler.js';
-import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
+import { TaskGroup, TimerScheduler, withDeadline } from './scheduler.ts';
+import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.ts';
 
 it('periodic tasks that begin at different times share their ticks', async () => {
   const time = new VirtualTime();

@@ -3,7 +3,7 @@
  * clock, and so runs the same work in virtual time.
  */
 import { type Now, untilTickMs } from '@starling/gossip';
-import { type LostTime, StallMeter } from './stall-meter.js';
+import { type LostTime, StallMeter } from './stall-meter.ts';
 
 export interface Task {
   /** Prevents further runs. A run that has already begun continues. */

@@ -1,7 +1,7 @@
 /** Seeds: where the settings say that other nodes can be found. */
 import { isIP } from 'node:net';
 import type { Result } from '@starling/gossip/format';
-import { formatHostPort } from './host-port.js';
+import { formatHostPort } from './host-port.ts';
 
 export type Seed =
   | { readonly type: 'address'; readonly address: string }

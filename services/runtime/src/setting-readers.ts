@@ -1,8 +1,8 @@
 /** Parsers for the text of a setting. On failure, `reason` is a sentence for the user. */
 import { isIP } from 'node:net';
 import { type Result, isClusterName } from '@starling/gossip/format';
-import { canonicalIp, type HostPort } from './host-port.js';
-import { readDuration } from './units.js';
+import { canonicalIp, type HostPort } from './host-port.ts';
+import { readDuration } from './units.ts';
 
 const valid = <T>(value: T): Result<T> => ({ ok: true, value });
 const invalid = (reason: string): Result<never> => ({ ok: false, reason });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readSettingsFile, readSettingsText } from './settings-file.js';
+import { readSettingsFile, readSettingsText } from './settings-file.ts';
 
 function textOf(bytes: Buffer): string {
   const folder = mkdtempSync(join(tmpdir(), 'starling-settings-'));

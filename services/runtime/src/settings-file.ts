@@ -1,6 +1,6 @@
 /** Reads a file with one `NAME=value` per line, such as `node.env`. systemd reads the same file with `EnvironmentFile`. */
 import type { Result } from '@starling/gossip/format';
-import { decodeText, encodingOf, readFileBytes, showBytes } from './text-file.js';
+import { decodeText, encodingOf, readFileBytes, showBytes } from './text-file.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 

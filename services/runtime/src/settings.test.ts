@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readBoolean, readHostPort, readLabels } from './setting-readers.js';
-import { describeIgnoredSettings, requiredSetting, readTable, setting, settingsHelp } from './settings.js';
+import { readBoolean, readHostPort, readLabels } from './setting-readers.ts';
+import { describeIgnoredSettings, requiredSetting, readTable, setting, settingsHelp } from './settings.ts';
 
 const table = {
   listen: setting('GATEWAY_LISTEN', '127.0.0.1:1', readHostPort, 'Where.'),

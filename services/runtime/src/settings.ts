@@ -2,7 +2,7 @@
  * Reads the settings of a program, declared as a table, from environment variables and command-line flags. Flags take
  * precedence. A value is taken as it is, or rejected. All errors are reported together.
  */
-import { firstErrors } from './first-errors.js';
+import { firstErrors } from './first-errors.ts';
 import { parseArgs } from 'node:util';
 import type { Result } from '@starling/gossip/format';
 

@@ -1,4 +1,4 @@
-import type { Log } from './log.js';
+import type { Log } from './log.ts';
 
 /** Signals whose default action ends the process or, for SIGUSR1, opens a debugger. */
 const ignoredSignals = ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;

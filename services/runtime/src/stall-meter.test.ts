@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
+import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.ts';
 
 it('a late timer is lost time, which counts once and even before the timer has run', () => {
   const time = new VirtualTime();

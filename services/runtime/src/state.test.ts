@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openState, parseState, type StateDeclaration, stored } from './state.js';
+import { openState, parseState, type StateDeclaration, stored } from './state.ts';
 
 const declaration: StateDeclaration<{ atMs: number }> = {
   name: 'example.json',

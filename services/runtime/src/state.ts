@@ -2,8 +2,8 @@
  * State that a node keeps across restarts, in a JSON file of the data directory. This file loads and validates the
  * state, and saves the state when it has changed and when the node stops.
  */
-import { compileValidator, type Schema } from './basics/index.js';
-import type { StoredFile, StoredFileOptions } from './stored-file.js';
+import { compileValidator, type Schema } from './basics/index.ts';
+import type { StoredFile, StoredFileOptions } from './stored-file.ts';
 
 /** Declares a JSON file that holds a `Value`. The test of stored data expects `name`, `maxBytes` and `content` first. */
 export interface StateDeclaration<Value, Stored = Value> extends StoredFileOptions {

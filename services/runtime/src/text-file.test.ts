@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeForeignText, decodeText, showBytes } from './text-file.js';
+import { decodeForeignText, decodeText, showBytes } from './text-file.ts';
 
 const clean = 'a "Zürich \uFFFD"\nb 2\n';
 const windows = clean.replaceAll('\n', '\r\n');

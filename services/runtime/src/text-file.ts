@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { TextDecoder } from 'node:util';
-import { formatSize } from './units.js';
+import { formatSize } from './units.ts';
 
 /** Size limit of a file that a user names, unless its reader states another. A system's bundle of root certificates fits. */
 const defaultMaxBytes = 2 ** 20;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { chunksInSlices, flatMapInSlices, forEachInSlices, separateTurns } from './time-slices.js';
+import { chunksInSlices, flatMapInSlices, forEachInSlices, separateTurns } from './time-slices.ts';
 
 let nowMs = 0;
 let log: string[] = [];

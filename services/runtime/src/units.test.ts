@@ -1,6 +1,6 @@
 import { formatSpan, formatTimestamp, timeOf } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { formatDuration, parseDuration, parseSize, readDuration, readTime } from './units.js';
+import { formatDuration, parseDuration, parseSize, readDuration, readTime } from './units.ts';
 
 describe('a duration', () => {
   it.each([

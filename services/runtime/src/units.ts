@@ -2,10 +2,10 @@
  * The only readers of durations, times and sizes. Flags, settings, queries and files all use these readers, so a spelling
  * that works in one place works everywhere. Each reader also accepts the form in which Starling prints the quantity.
  */
-import { dayMs, hourMs, minuteMs, parseDuration } from './basics/index.js';
+import { dayMs, hourMs, minuteMs, parseDuration } from './basics/index.ts';
 import type { Result } from '@starling/gossip/format';
 
-export { parseDuration, parseTimeAgo, readTime } from './basics/index.js';
+export { parseDuration, parseTimeAgo, readTime } from './basics/index.ts';
 
 /** Returns a reader for durations within the given range. The reader's value is in milliseconds. */
 export function readDuration(minMs: number, maxMs: number): (text: string) => Result<number> {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { V8Tuning, type Workload } from './v8-tuning.js';
+import { V8Tuning, type Workload } from './v8-tuning.ts';
 
 function startTuning() {
   const flags: string[] = [];

@@ -1,12 +1,12 @@
 /** The features of a node with telemetry only. */
-import type { Feature } from './feature/feature.js';
-import { listFeatures } from './feature/feature-list.js';
-import type { Needs } from './feature/needs.js';
-import { announceEphemeral, ephemeralSettings } from './members/ephemeral/node.js';
-import { revocationsFeature } from './members/revocations/node.js';
-import { seedsFeature } from './members/seeds/node.js';
-import { signOutsFeature } from './members/sign-outs/node.js';
-import { tracesFeature } from './traces/node.js';
+import type { Feature } from './feature/feature.ts';
+import { listFeatures } from './feature/feature-list.ts';
+import type { Needs } from './feature/needs.ts';
+import { announceEphemeral, ephemeralSettings } from './members/ephemeral/node.ts';
+import { revocationsFeature } from './members/revocations/node.ts';
+import { seedsFeature } from './members/seeds/node.ts';
+import { signOutsFeature } from './members/sign-outs/node.ts';
+import { tracesFeature } from './traces/node.ts';
 
 const ephemeralFeature: Feature<typeof ephemeralSettings, Needs<'retireSelf'>> = {
   settings: ephemeralSettings,

@@ -26,8 +26,8 @@ import {
 } from '@starling/gossip';
 import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
 import { type Increment, incrementKind } from '@starling/telemetry/history/increment';
-import type { RecordCheckInput } from './record-check.js';
-import { webClusterTagOf } from './signature-check.js';
+import type { RecordCheckInput } from './record-check.ts';
+import { webClusterTagOf } from './signature-check.ts';
 
 export const cluster = 'test';
 export const nowMs = Date.parse('2026-11-24T12:00:00Z');

@@ -3,7 +3,7 @@ import 'reflect-metadata';
 // Needs the polyfill above.
 import { X509Certificate } from '@peculiar/x509';
 import { type Certificate, type DecodedCertificate, decodeCertificate } from '@starling/gossip/format';
-import { isNodeSignature } from './node-signature.js';
+import { isNodeSignature } from './node-signature.ts';
 
 export class WebCertificate implements Certificate<Promise<boolean>> {
   readonly der: Uint8Array;

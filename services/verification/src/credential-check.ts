@@ -8,8 +8,8 @@ import {
   parseSpiffeId,
   toHex,
 } from '@starling/gossip/format';
-import { runWebCheck, webSha256, WebCertificate } from './certificate.js';
-import { expired, failed, passed, type Check } from './checks.js';
+import { runWebCheck, webSha256, WebCertificate } from './certificate.ts';
+import { expired, failed, passed, type Check } from './checks.ts';
 
 export interface CredentialCheckInput {
   readonly bytes: Uint8Array;

@@ -3,9 +3,9 @@ import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/
 import { baseOf, incrementKind, makeIncrement } from '@starling/telemetry/history/increment';
 import { Recorder } from '@starling/telemetry/history/recorder';
 import { expect, it } from 'vitest';
-import { type Curve, SignedCurves } from './curve-check.js';
-import type { SignedBundle } from './signature-check.js';
-import { readHistory } from './signed-history.js';
+import { type Curve, SignedCurves } from './curve-check.ts';
+import type { SignedBundle } from './signature-check.ts';
+import { readHistory } from './signed-history.ts';
 
 const id = 'system.cpu.utilization';
 const metric: MetricDefinition = { name: id, attributes: {}, unit: '1', type: 'gauge', exponent: -4 };

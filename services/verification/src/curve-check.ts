@@ -10,8 +10,8 @@ import { isTimestamp } from '@starling/contract';
 import { isNotable, type MetricDefinition, metricId } from '@starling/gossip/format';
 import { decodeRecap, recapKind, type RecapSeries, recapSteps } from '@starling/telemetry/history/format/recap';
 import { incrementKind } from '@starling/telemetry/history/increment';
-import { payloadOf } from './signature-check.js';
-import type { FoundHistory } from './signed-history.js';
+import { payloadOf } from './signature-check.ts';
+import type { FoundHistory } from './signed-history.ts';
 
 /** Evenly spaced values, on the reader's clock. */
 export interface Curve {

@@ -1,8 +1,8 @@
-export type { BundleNumber, Check, SignedHistory, Verification } from './checks.js';
-export { checkRecord, type RecordCheckInput } from './record-check.js';
-export { type Curve, type CurveVerdict, SignedCurves } from './curve-check.js';
-export { type CheckedSignatures, SignatureChecker, type SignedBundle } from './signature-check.js';
-export { describeHistory, historyKeyOf, readHistory } from './signed-history.js';
+export type { BundleNumber, Check, SignedHistory, Verification } from './checks.ts';
+export { checkRecord, type RecordCheckInput } from './record-check.ts';
+export { type Curve, type CurveVerdict, SignedCurves } from './curve-check.ts';
+export { type CheckedSignatures, SignatureChecker, type SignedBundle } from './signature-check.ts';
+export { describeHistory, historyKeyOf, readHistory } from './signed-history.ts';
 export {
   type AlteredText,
   type AlteredValue,
@@ -10,4 +10,4 @@ export {
   type Measurement,
   SignedMember,
   type SignedState,
-} from './signed-member.js';
+} from './signed-member.ts';

@@ -1,6 +1,6 @@
 import { Point, etc, getPublicKeyAsync, signAsync, utils, verifyAsync } from '@noble/ed25519';
 import { expect, it } from 'vitest';
-import { isNodeSignature } from './node-signature.js';
+import { isNodeSignature } from './node-signature.ts';
 
 const message = new TextEncoder().encode('a test string');
 

@@ -1,9 +1,9 @@
 /** Checks the record of a node, and compares it with the status that a command has got. */
 import type { NodeStatus } from '@starling/contract';
-import { passed, type Verification, verificationOf } from './checks.js';
-import { SignatureChecker, type SignatureCheckInput } from './signature-check.js';
-import { describeHistory, readHistory } from './signed-history.js';
-import { compareStatus, listRecords } from './status-check.js';
+import { passed, type Verification, verificationOf } from './checks.ts';
+import { SignatureChecker, type SignatureCheckInput } from './signature-check.ts';
+import { describeHistory, readHistory } from './signed-history.ts';
+import { compareStatus, listRecords } from './status-check.ts';
 
 export interface RecordCheckInput extends SignatureCheckInput {
   readonly nodeId: string;

@@ -15,10 +15,10 @@ import {
   signatureOfBundle,
   signingInputOfBundle,
 } from '@starling/gossip/format';
-import { webSha256, WebCertificate } from './certificate.js';
-import { bundleNumberOf, type Check, failed, passed, skipped } from './checks.js';
-import { type CredentialCheckResult, explainCredential } from './credential-check.js';
-import { isNodeSignature } from './node-signature.js';
+import { webSha256, WebCertificate } from './certificate.ts';
+import { bundleNumberOf, type Check, failed, passed, skipped } from './checks.ts';
+import { type CredentialCheckResult, explainCredential } from './credential-check.ts';
+import { isNodeSignature } from './node-signature.ts';
 
 export interface SignatureCheckInput {
   readonly record: RecordResponse;

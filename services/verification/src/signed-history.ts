@@ -2,8 +2,8 @@
 import { decodeDescriptor, kinds } from '@starling/gossip/format';
 import { decodeRecap, recapKind, recapSteps } from '@starling/telemetry/history/format/recap';
 import { continueRecap, incrementKind } from '@starling/telemetry/history/increment';
-import { bundleNumberOf, type SignedHistory } from './checks.js';
-import { payloadOf, type SignedBundle } from './signature-check.js';
+import { bundleNumberOf, type SignedHistory } from './checks.ts';
+import { payloadOf, type SignedBundle } from './signature-check.ts';
 
 export interface FoundHistory extends SignedHistory {
   /** With the recap, and with the increment that continues it. */

@@ -16,8 +16,8 @@ import {
   metricId,
   qualifiedMetricId,
 } from '@starling/gossip/format';
-import { type BundleNumber, bundleNumberOf } from './checks.js';
-import { payloadOf } from './signature-check.js';
+import { type BundleNumber, bundleNumberOf } from './checks.ts';
+import { payloadOf } from './signature-check.ts';
 
 export type Description = Pick<NodeSummary, 'name' | 'version' | 'labels'>;
 export type Measurement = Pick<NodeSummary, 'values' | 'sampleTime' | 'slowSampleTime'>;

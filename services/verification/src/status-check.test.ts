@@ -3,9 +3,9 @@ import { conditionsKind } from '@starling/telemetry/records/conditions';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { type Bundle, encodeDescriptor, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { createCheckInput, makeAuthority } from './authority.fixture.js';
-import { checkRecord } from './record-check.js';
-import { compareStatus, listRecords } from './status-check.js';
+import { createCheckInput, makeAuthority } from './authority.fixture.ts';
+import { checkRecord } from './record-check.ts';
+import { compareStatus, listRecords } from './status-check.ts';
 
 const [, conditions = []] = conditionsKind.examples;
 const labels = { zone: 'a' };

@@ -3,7 +3,7 @@ import type { NodeStatus } from '@starling/contract';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { type Bundle, decodeDescriptor, kinds } from '@starling/gossip/format';
-import { bundleNumberOf, type Check, failed, passed, skipped } from './checks.js';
+import { bundleNumberOf, type Check, failed, passed, skipped } from './checks.ts';
 
 interface SignedRecord {
   readonly number: string;

@@ -205,7 +205,7 @@ const nobody = 'setpriv --reuid nobody --regid nogroup --clear-groups'.split(' '
 const flags = [...imageFlags('node'), '--require', file('stalls.cjs', stallMeter)];
 const node = inGroup(
   'system.slice/starling.service',
-  [...nobody, process.execPath, ...flags, 'services/node/dist/main.js'],
+  [...nobody, process.execPath, ...flags, 'services/node/dist/bundle.js'],
   settings,
 );
 const otherUnits = host.otherPrograms.map((program, index) => {

@@ -27,7 +27,7 @@ export async function openRig() {
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   });
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
-  const { openAuthority } = await fromCheckout('services/cli/dist/authority/authority.js');
+  const { openAuthority } = await fromCheckout('services/cli/src/authority/authority.ts');
   const authority = await openAuthority(join(folder, 'ca'), cluster);
   const issue = async (name, path) =>
     (await authority.issueLeaf({ name, uri: `spiffe://${cluster}/${path}`, days: 1 })).directory;

@@ -1,8 +1,8 @@
 /** The commands as doors, from the table of `starling`. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import * as table from '../../../services/cli/dist/commands/index.js';
-import { root } from '../../../services/cli/setup.mjs';
+import * as table from '../../../services/cli/src/commands/index.ts';
+import { root } from '../../../scripts/setup.ts';
 import { readProc } from '../proc.mjs';
 
 /** 3 says that the network has a problem, which it has during the incident. */

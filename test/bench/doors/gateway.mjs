@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
-import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
-import { root } from '../../../services/cli/setup.mjs';
+import { openAuthority } from '../../../services/cli/src/authority/authority.ts';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { root } from '../../../scripts/setup.ts';
 import { cluster } from '../bench-node.mjs';
 import { waitFor } from '../scale/network.mjs';
 

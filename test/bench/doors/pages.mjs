@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { chromium } from 'playwright-core';
-import { root } from '../../../services/cli/setup.mjs';
+import { root } from '../../../scripts/setup.ts';
 import { findBrowser } from '../../processes/ui/browser-path.mjs';
 
 const patienceMs = 60_000;

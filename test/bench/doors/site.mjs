@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OperatorFolder } from '../../../services/cli/dist/hosts/operator-folder.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
 import { cluster } from '../bench-node.mjs';
 import { startGateway } from './gateway.mjs';
 import { policyText } from '../scale/fleet-records.mjs';

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
-import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
-import { root } from '../../../services/cli/setup.mjs';
+import { openAuthority } from '../../../services/cli/src/authority/authority.ts';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { root } from '../../../scripts/setup.ts';
 import { apartFromMachine } from '../../support/probes-off.mjs';
 import { loadRulesOff, prepareNode, RealNode } from '../scale/real-node.mjs';
 import { cluster } from '../bench-node.mjs';

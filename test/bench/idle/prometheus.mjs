@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 
 /** The default of kube-prometheus-stack. */
 export const scrapeIntervalMs = 30_000;

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
+import { openAuthority } from '../../../services/cli/src/authority/authority.ts';
 import { cluster } from '../bench-node.mjs';
 import { cpuMsOf } from '../proc.mjs';
 import { issue, loadRulesOff, prepareNode, RealNode } from '../scale/real-node.mjs';

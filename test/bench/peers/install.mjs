@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../../services/cli/setup.mjs';
+import { root } from '../../../scripts/setup.ts';
 import { hostOf, nameOf } from './group.mjs';
 
 const installTimeoutMs = 300_000;

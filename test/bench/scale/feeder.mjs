@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { encodeMessage, viewDigestBytes } from '@starling/gossip';
 import { TrustedRoots } from '@starling/runtime/certificates';
-import { clusterTagOf, verifyCredential } from '../../../services/network/dist/certificates/credential.js';
+import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.ts';
 import { cluster } from '../bench-node.mjs';
 import { assignChecks, featureSources, labelsOf, maxVictims, startIncident } from './fleet-records.mjs';
 import { createIdentities, Machine, modelOf } from './machines.mjs';

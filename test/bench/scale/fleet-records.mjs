@@ -5,15 +5,15 @@
  * A source of records has `changedAt(nowMs)`, which returns the time of its last change, and `recordAt(changedAtMs)`.
  * `isRepublished` is true if a node repeats the record together with its credential (PROTOCOL 8.8).
  */
-import { Assigner } from '../../../services/monitor/dist/traffic/checks/assignment.js';
-import { makeChange } from '../../../services/monitor/dist/past/changes/record.js';
-import { clusterParts } from '../../../services/monitor/dist/kubernetes/cluster-health/record.js';
-import { policyVersionOf } from '../../../services/monitor/dist/core/policy/packing.js';
-import { readPolicy } from '../../../services/monitor/dist/core/policy/policy.js';
-import * as kinds from '../../../services/monitor/dist/record-kinds.js';
-import { conditionsKind } from '../../../services/telemetry/dist/records/conditions.js';
-import { restartsKind } from '../../../services/telemetry/dist/records/restarts.js';
-import { tagOf } from '../../../services/monitor/dist/records/served-ports.js';
+import { Assigner } from '../../../services/monitor/src/traffic/checks/assignment.ts';
+import { makeChange } from '../../../services/monitor/src/past/changes/record.ts';
+import { clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.ts';
+import { policyVersionOf } from '../../../services/monitor/src/core/policy/packing.ts';
+import { readPolicy } from '../../../services/monitor/src/core/policy/policy.ts';
+import * as kinds from '../../../services/monitor/src/record-kinds.ts';
+import { conditionsKind } from '../../../services/telemetry/src/records/conditions.ts';
+import { restartsKind } from '../../../services/telemetry/src/records/restarts.ts';
+import { tagOf } from '../../../services/monitor/src/records/served-ports.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

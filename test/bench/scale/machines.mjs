@@ -1,9 +1,9 @@
 /** Machines of which only the signed records exist. Each has its own key and certificate, and publishes like a node. */
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import * as gossip from '@starling/gossip';
-import { chooseSeries } from '../../../services/telemetry/dist/history/series-choice.js';
-import { rulesKind } from '../../../services/monitor/dist/record-kinds.js';
-import { clusterTagOf, makeCredential } from '../../../services/network/dist/certificates/credential.js';
+import { chooseSeries } from '../../../services/telemetry/src/history/series-choice.ts';
+import { rulesKind } from '../../../services/monitor/src/record-kinds.ts';
+import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
 import { cluster } from '../bench-node.mjs';
 import { every } from './fleet-records.mjs';
 import { historyCycle, recordAt } from './history-cycle.mjs';

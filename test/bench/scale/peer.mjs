@@ -13,11 +13,11 @@ import {
   limits,
   SlabAllocator,
 } from '@starling/gossip';
-import { clusterTagOf, makeCredential } from '../../../services/network/dist/certificates/credential.js';
-import { createRandom, systemClock, systemScheduler } from '../../../services/network/dist/clock.js';
-import { Driver } from '../../../services/network/dist/driver/driver.js';
-import { zlibCompression } from '../../../services/network/dist/driver/zlib-compression.js';
-import { openQuicTransport } from '../../../services/network/dist/transport/quic-transport.js';
+import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
+import { createRandom, systemClock, systemScheduler } from '../../../services/network/src/clock.ts';
+import { Driver } from '../../../services/network/src/driver/driver.ts';
+import { zlibCompression } from '../../../services/network/src/driver/zlib-compression.ts';
+import { openQuicTransport } from '../../../services/network/src/transport/quic-transport.ts';
 import { cluster } from '../bench-node.mjs';
 
 const clusterTag = clusterTagOf(cluster);

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
-import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
-import { root } from '../../../services/cli/setup.mjs';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { root } from '../../../scripts/setup.ts';
 import { probesOff } from '../../support/probes-off.mjs';
 import { cluster } from '../bench-node.mjs';
 

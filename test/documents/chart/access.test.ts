@@ -10,7 +10,7 @@ import {
   renderBeside,
   template,
   valueAt,
-} from './helm.js';
+} from './helm.ts';
 
 const podWith = (...args: string[]) => podSpecs(objects(args)).get('DaemonSet starling');
 const hostPathsWith = (...args: string[]) =>

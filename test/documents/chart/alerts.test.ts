@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { valueAt, has, objects, findObject, root, run, helmSkipReason } from './helm.js';
+import { valueAt, has, objects, findObject, root, run, helmSkipReason } from './helm.ts';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');
 const folder = mkdtempSync(join(tmpdir(), 'starling-alerts-'));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { manifestOf } from '../../../services/network/src/certificates/request/submission.js';
+import { manifestOf } from '../../../services/network/src/certificates/request/submission.ts';
 import {
   valueAt,
   chart,
@@ -11,7 +11,7 @@ import {
   helmSkipReason,
   type KubernetesObject,
   type PodSpec,
-} from './helm.js';
+} from './helm.ts';
 
 const variant = (name: string) => ['--values', `${chart}/ci/${name}.yaml`];
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { chart, helmSkipReason, objects } from './helm.js';
+import { chart, helmSkipReason, objects } from './helm.ts';
 
 it.skipIf(helmSkipReason !== '')(`the chart accepts its example of the common values${helmSkipReason}`, () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-values-'));

@@ -1,6 +1,6 @@
 /** What nodes may read of the Kubernetes API. */
 import { describe, expect, it } from 'vitest';
-import { environmentOf, findObject, helmSkipReason, objects, podSpecs, tokens, valueAt } from './helm.js';
+import { environmentOf, findObject, helmSkipReason, objects, podSpecs, tokens, valueAt } from './helm.ts';
 
 const fixedSet = ['--set', 'node.kind=StatefulSet'];
 

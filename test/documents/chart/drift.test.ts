@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { linkReadings } from '../../../services/monitor/src/members/links/node.js';
-import { linksKind } from '../../../services/monitor/src/members/links/record.js';
-import { familyName } from '../../../services/telemetry/src/prometheus/prometheus-names.js';
-import { Machine, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.js';
-import { metricNames, programMetrics } from '../tables.js';
-import { chart, root, run, template, helmSkipReason } from './helm.js';
+import { linkReadings } from '../../../services/monitor/src/members/links/node.ts';
+import { linksKind } from '../../../services/monitor/src/members/links/record.ts';
+import { familyName } from '../../../services/telemetry/src/prometheus/prometheus-names.ts';
+import { Machine, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.ts';
+import { metricNames, programMetrics } from '../tables.ts';
+import { chart, root, run, template, helmSkipReason } from './helm.ts';
 
 const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8');
 

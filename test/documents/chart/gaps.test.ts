@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { monitorSettingNames } from '../../../services/node/src/monitor-setting-names.js';
-import { readSettings } from '../../../services/node/src/monitor/settings.js';
+import { monitorSettingNames } from '../../../services/node/src/monitor-setting-names.ts';
+import { readSettings } from '../../../services/node/src/monitor/settings.ts';
 import {
   chart,
   environmentOf,
@@ -15,7 +15,7 @@ import {
   objects,
   podSpecs,
   valueAt,
-} from './helm.js';
+} from './helm.ts';
 
 interface Schema {
   readonly $ref?: string;

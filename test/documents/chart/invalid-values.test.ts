@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.js';
-import { chart, template, helmSkipReason } from './helm.js';
+import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.ts';
+import { chart, template, helmSkipReason } from './helm.ts';
 
 /** Helm learns the kinds of a cluster, and not only its API versions. */
 const bareCluster = ['--api-versions', 'apps/v1/Deployment'];

@@ -1,6 +1,6 @@
 /** What the pods of the DaemonSet may do: on their machine, in the Kubernetes API and in the network. */
 import { describe, expect, it } from 'vitest';
-import { findObject, has, helmSkipReason, type KubernetesObject, objects, valueAt } from './helm.js';
+import { findObject, has, helmSkipReason, type KubernetesObject, objects, valueAt } from './helm.ts';
 
 const rendered = (set: string) => objects(set === '' ? [] : ['--set', set]);
 const podValue = (all: readonly KubernetesObject[], path: string) =>

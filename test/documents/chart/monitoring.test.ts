@@ -14,7 +14,7 @@ import {
   helmSkipReason,
   root,
   run,
-} from './helm.js';
+} from './helm.ts';
 
 describe.skipIf(helmSkipReason !== '')(`PodMonitor${helmSkipReason}`, () => {
   it.each(['starling', 'starling-network'])('%s has the interval and timeout of the values', (name) => {

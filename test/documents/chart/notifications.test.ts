@@ -1,6 +1,6 @@
 /** The values for notifications. */
 import { describe, expect, it } from 'vitest';
-import { environmentOf, helmSkipReason, objects, podSpecs } from './helm.js';
+import { environmentOf, helmSkipReason, objects, podSpecs } from './helm.ts';
 
 const set = (...values: string[]) => ['--set', values.join(',')];
 

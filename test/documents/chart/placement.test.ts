@@ -1,6 +1,6 @@
 /** Where the chart puts its objects and pods, and as which users the containers run. */
 import { describe, expect, it } from 'vitest';
-import { chart, findObject, helmSkipReason, notes, objects, podSpecs, valueAt } from './helm.js';
+import { chart, findObject, helmSkipReason, notes, objects, podSpecs, valueAt } from './helm.ts';
 
 describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
   const nodePodWith = (...args: string[]) => valueAt(findObject(objects(args), 'DaemonSet'), 'spec.template.spec');

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { validPolicy } from '../../../services/monitor/src/core/policy/policy.fixture.js';
-import { readSinks } from '../../../services/monitor/src/alerting/notifications/addresses.js';
-import { placeOf } from '../../../services/gateway/src/place.js';
-import { printed } from '../../support/printed-commands.js';
-import { environmentOf, helmSkipReason, objects, podSpecs, root, template, valueAt } from './helm.js';
+import { validPolicy } from '../../../services/monitor/src/core/policy/policy.fixture.ts';
+import { readSinks } from '../../../services/monitor/src/alerting/notifications/addresses.ts';
+import { placeOf } from '../../../services/gateway/src/place.ts';
+import { printed } from '../../support/printed-commands.ts';
+import { environmentOf, helmSkipReason, objects, podSpecs, root, template, valueAt } from './helm.ts';
 
 const text = `# Ours.
 rules:

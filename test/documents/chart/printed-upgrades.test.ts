@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { expectAdditionsIn, printed, printedEdits } from '../../support/printed-commands.js';
+import { expectAdditionsIn, printed, printedEdits } from '../../support/printed-commands.ts';
 import {
   environmentOf,
   findObject,
@@ -19,7 +19,7 @@ import {
   renderAsSubchart,
   root,
   valueAt,
-} from './helm.js';
+} from './helm.ts';
 
 const answers: Readonly<Record<string, object>> = {
   '/version': { major: '1', minor: '33', gitVersion: 'v1.33.0' },

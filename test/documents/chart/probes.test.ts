@@ -1,6 +1,6 @@
 /** The kubelet restarts a pod of the chart only if the pod does not answer at all. */
 import { describe, expect, it } from 'vitest';
-import { findObject, helmSkipReason, objects, valueAt } from './helm.js';
+import { findObject, helmSkipReason, objects, valueAt } from './helm.ts';
 
 type Probe = Readonly<Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'failureThreshold', number>>>;
 

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { currentVersion } from '../../processes/compatibility/releases.js';
+import { currentVersion } from '../../processes/compatibility/releases.ts';
 import { isInstalled } from '../../support/installed.mjs';
-import { root, run } from './helm.js';
+import { root, run } from './helm.ts';
 
 /** Every imitation logs its call. The variables CONTEXT, ARCHITECTURES, PODS and FAILING control the answers. */
 const imitation = `#!/bin/sh
@@ -131,7 +131,7 @@ it.each([
   ['--tag=v0.0.1', `Push the tag v${currentVersion} instead`],
   ['--platforms=linux/amd64,arm64', '--platforms takes linux/amd64, linux/arm64'],
 ])('npm run release rejects %s', (option, message) => {
-  const result = run(process.execPath, ['release.mjs', option]);
+  const result = run(process.execPath, ['scripts/release.mjs', option]);
   expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
 });
 

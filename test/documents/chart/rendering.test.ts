@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { currentVersion } from '../../processes/compatibility/releases.js';
-import { readRules } from '../../../services/monitor/src/core/rules/rules-file.js';
-import { readSettings } from '../../../services/node/src/monitor/settings.js';
-import { readGatewaySettings } from '../../../services/gateway/src/settings.js';
-import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.js';
+import { currentVersion } from '../../processes/compatibility/releases.ts';
+import { readRules } from '../../../services/monitor/src/core/rules/rules-file.ts';
+import { readSettings } from '../../../services/node/src/monitor/settings.ts';
+import { readGatewaySettings } from '../../../services/gateway/src/settings.ts';
+import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.ts';
 import {
   valueAt,
   documentedOptions,
@@ -15,7 +15,7 @@ import {
   variants,
   helmSkipReason,
   type KubernetesObject,
-} from './helm.js';
+} from './helm.ts';
 
 const kindsWithoutNamespace = [
   'ClusterRole',

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { code, page, table } from '../markdown.js';
-import { helmSkipReason, objects, root } from './helm.js';
+import { code, page, table } from '../markdown.ts';
+import { helmSkipReason, objects, root } from './helm.ts';
 
 interface PolicyRule {
   readonly apiGroups: readonly string[];

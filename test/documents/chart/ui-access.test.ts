@@ -1,8 +1,8 @@
 /** Who can reach the web UI. */
 import { describe, expect, it } from 'vitest';
-import { readGatewaySettings } from '../../../services/gateway/src/settings.js';
-import { promisedPorts } from '../../support/security-tables.js';
-import { environmentOf, findObject, helmSkipReason, notes, objects, podSpecs, valueAt } from './helm.js';
+import { readGatewaySettings } from '../../../services/gateway/src/settings.ts';
+import { promisedPorts } from '../../support/security-tables.ts';
+import { environmentOf, findObject, helmSkipReason, notes, objects, podSpecs, valueAt } from './helm.ts';
 
 const set = (values: string): string[] => ['--set', values];
 const environmentWith = (pod: string, args: string[] = []) => environmentOf(podSpecs(objects(args)).get(pod));

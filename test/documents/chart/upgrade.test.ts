@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.js';
+import { isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.ts';
 import {
   chart,
   findObject,
@@ -15,7 +15,7 @@ import {
   run,
   template,
   valueAt,
-} from './helm.js';
+} from './helm.ts';
 
 const everyApi = ['cert-manager.io/v1', 'monitoring.coreos.com/v1'].flatMap((api) => ['--api-versions', api]);
 const step = '"Required actions" of 0.10.0 in CHANGELOG.md';

@@ -9,7 +9,7 @@ import {
   template,
   renderAsSubchart,
   helmSkipReason,
-} from './helm.js';
+} from './helm.ts';
 
 describe.skipIf(helmSkipReason !== '')(`numbers in values files${helmSkipReason}`, () => {
   // Numbers of a values file are floats; `--set` would give integers.

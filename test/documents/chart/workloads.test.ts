@@ -1,6 +1,6 @@
 /** The values for workloads, rights, annotations and production. */
 import { describe, expect, it } from 'vitest';
-import { chart, environmentOf, findObject, helmSkipReason, objects, podSpecs, valueAt } from './helm.js';
+import { chart, environmentOf, findObject, helmSkipReason, objects, podSpecs, valueAt } from './helm.ts';
 
 const environment = (...args: string[]) => environmentOf(podSpecs(objects(args)).get('DaemonSet starling'));
 const choices = (...args: string[]) => {

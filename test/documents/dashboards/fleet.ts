@@ -8,7 +8,7 @@ import {
 import { DataqueryBuilder, PromQueryFormat } from '@grafana/grafana-foundation-sdk/prometheus';
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import { PanelBuilder as TableBuilder } from '@grafana/grafana-foundation-sdk/table';
-import { chart, datasource, labelVariable, newDashboard, row } from './builders.js';
+import { chart, datasource, labelVariable, newDashboard, row } from './builders.ts';
 
 const network = 'namespace="$namespace"';
 const machines = `${network},node=~"$machine"`;

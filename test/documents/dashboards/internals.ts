@@ -1,6 +1,6 @@
 /** The dashboard about Starling's own workings. A test requires a panel for every metric of node and gateway. */
 import type { DashboardBuilder } from '@grafana/grafana-foundation-sdk/dashboard';
-import { chart, labelVariable, newDashboard, row } from './builders.js';
+import { chart, labelVariable, newDashboard, row } from './builders.ts';
 
 const pods = 'namespace="$namespace",pod=~"$pod"';
 /** The scrape of the network has the process metrics of programs, which carry the label `id`. */

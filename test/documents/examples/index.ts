@@ -1,11 +1,11 @@
 /** One or more findings of every kind, as the real finders write them. */
 import type { Finding } from '@starling/contract';
-import { findingsOfKubernetes } from './kubernetes.js';
-import { findingsOfMembers } from './members.js';
-import { findingsOfRequests } from './requests.js';
-import { findingsOfRules } from './rules.js';
-import type { Names } from './scene.js';
-import { findingsOfServices } from './services.js';
+import { findingsOfKubernetes } from './kubernetes.ts';
+import { findingsOfMembers } from './members.ts';
+import { findingsOfRequests } from './requests.ts';
+import { findingsOfRules } from './rules.ts';
+import type { Names } from './scene.ts';
+import { findingsOfServices } from './services.ts';
 
 export async function exampleFindings(names: Names): Promise<Finding[]> {
   return [

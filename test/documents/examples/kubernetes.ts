@@ -1,25 +1,25 @@
 /** The examples about a Kubernetes cluster and its workloads. */
 import type { Finding } from '@starling/contract';
-import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.js';
+import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.ts';
 import {
   clusterDetailsKind,
   type Part,
-} from '../../../services/monitor/src/kubernetes/cluster-health/details-record.js';
-import { clusterHealthFindings } from '../../../services/monitor/src/kubernetes/cluster-health/findings.js';
-import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.js';
-import { machineFindings } from '../../../services/monitor/src/kubernetes/machines/findings.js';
-import { containerFindings } from '../../../services/monitor/src/kubernetes/pods/findings.js';
-import { containerFaults, containersKind } from '../../../services/monitor/src/kubernetes/pods/record.js';
-import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.js';
-import { scaledToZero } from '../../../services/monitor/src/records/kubernetes/report-texts.js';
-import { type MachineState, machinesKind } from '../../../services/monitor/src/records/kubernetes/machines-record.js';
-import { podEdgesKind, type ServiceUse } from '../../../services/monitor/src/records/kubernetes/pod-edges.js';
+} from '../../../services/monitor/src/kubernetes/cluster-health/details-record.ts';
+import { clusterHealthFindings } from '../../../services/monitor/src/kubernetes/cluster-health/findings.ts';
+import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.ts';
+import { machineFindings } from '../../../services/monitor/src/kubernetes/machines/findings.ts';
+import { containerFindings } from '../../../services/monitor/src/kubernetes/pods/findings.ts';
+import { containerFaults, containersKind } from '../../../services/monitor/src/kubernetes/pods/record.ts';
+import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.ts';
+import { scaledToZero } from '../../../services/monitor/src/records/kubernetes/report-texts.ts';
+import { type MachineState, machinesKind } from '../../../services/monitor/src/records/kubernetes/machines-record.ts';
+import { podEdgesKind, type ServiceUse } from '../../../services/monitor/src/records/kubernetes/pod-edges.ts';
 import {
   workloadsKind,
   type WorkloadState,
-} from '../../../services/monitor/src/records/kubernetes/workloads-record.js';
-import { allIds, machineId, type Names, nowMs, published, type Published, sinceMs } from './scene.js';
-import { findIn, slow, unreliable } from './services.js';
+} from '../../../services/monitor/src/records/kubernetes/workloads-record.ts';
+import { allIds, machineId, type Names, nowMs, published, type Published, sinceMs } from './scene.ts';
+import { findIn, slow, unreliable } from './services.ts';
 
 const scope = '5f1c0a9e3b7d2c48';
 

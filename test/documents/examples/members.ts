@@ -1,39 +1,39 @@
 /** The examples about machines, their links, and Starling itself. */
 import type { Finding, Silence } from '@starling/contract';
-import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.js';
+import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.ts';
 import {
   MuteAnnouncements,
   SilenceAnnouncements,
-} from '../../../services/monitor/src/alerting/silences/announcements.js';
-import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
-import { blindSpotsKind } from '../../../services/telemetry/src/records/blind-spots.js';
-import { type Finder, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
-import { DoubtWatcher, policyFindings } from '../../../services/monitor/src/core/policy/findings.js';
-import { lossFindings } from '../../../services/monitor/src/core/policy/losses.js';
-import { readPolicy } from '../../../services/monitor/src/core/policy/policy.js';
-import { policyStatusKind } from '../../../services/monitor/src/core/policy/record.js';
-import { rulesKind } from '../../../services/monitor/src/core/rules/rules-record.js';
-import { unmatchedRuleFindings } from '../../../services/monitor/src/core/rules/unmatched-rules.js';
-import { meshFindings } from '../../../services/monitor/src/members/links/findings.js';
-import { lostPlaceFindings } from '../../../services/monitor/src/members/presence/lost-places.js';
-import type { SettledVerdict } from '../../../services/monitor/src/members/links/verdicts.js';
-import { catchingUpFindings } from '../../../services/monitor/src/members/presence/catching-up.js';
-import { cutOffFindings, unexplained } from '../../../services/monitor/src/members/presence/cut-off.js';
-import { membershipFindings } from '../../../services/monitor/src/members/presence/findings.js';
-import { flappingFindings, outagesKind } from '../../../services/monitor/src/members/presence/flapping.js';
-import { joiningFindings } from '../../../services/monitor/src/members/presence/joining.js';
-import { overloadFindings } from '../../../services/monitor/src/members/presence/overload.js';
-import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
-import { withFailedRenewals } from '../../../services/monitor/src/members/presence/failed-renewals.js';
-import { ownExpiryFindings } from '../../../services/monitor/src/members/presence/own-expiry.js';
-import { overBudgetFinding } from '../../../services/monitor/src/members/presence/over-budget.js';
-import { rejectionFindings } from '../../../services/monitor/src/members/presence/rejections.js';
-import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
-import { revokedFinding } from '../../../services/monitor/src/members/revocations/node.js';
-import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.js';
-import { notificationsKind } from '../../../services/monitor/src/records/notification-records.js';
-import { restartsKind } from '../../../services/telemetry/src/records/restarts.js';
-import { startIsolated } from '../../../services/telemetry/src/feature/isolation.js';
+} from '../../../services/monitor/src/alerting/silences/announcements.ts';
+import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.ts';
+import { blindSpotsKind } from '../../../services/telemetry/src/records/blind-spots.ts';
+import { type Finder, runFinders } from '../../../services/monitor/src/core/findings/finder.ts';
+import { DoubtWatcher, policyFindings } from '../../../services/monitor/src/core/policy/findings.ts';
+import { lossFindings } from '../../../services/monitor/src/core/policy/losses.ts';
+import { readPolicy } from '../../../services/monitor/src/core/policy/policy.ts';
+import { policyStatusKind } from '../../../services/monitor/src/core/policy/record.ts';
+import { rulesKind } from '../../../services/monitor/src/core/rules/rules-record.ts';
+import { unmatchedRuleFindings } from '../../../services/monitor/src/core/rules/unmatched-rules.ts';
+import { meshFindings } from '../../../services/monitor/src/members/links/findings.ts';
+import { lostPlaceFindings } from '../../../services/monitor/src/members/presence/lost-places.ts';
+import type { SettledVerdict } from '../../../services/monitor/src/members/links/verdicts.ts';
+import { catchingUpFindings } from '../../../services/monitor/src/members/presence/catching-up.ts';
+import { cutOffFindings, unexplained } from '../../../services/monitor/src/members/presence/cut-off.ts';
+import { membershipFindings } from '../../../services/monitor/src/members/presence/findings.ts';
+import { flappingFindings, outagesKind } from '../../../services/monitor/src/members/presence/flapping.ts';
+import { joiningFindings } from '../../../services/monitor/src/members/presence/joining.ts';
+import { overloadFindings } from '../../../services/monitor/src/members/presence/overload.ts';
+import { stallsKind } from '../../../services/monitor/src/records/stalls.ts';
+import { withFailedRenewals } from '../../../services/monitor/src/members/presence/failed-renewals.ts';
+import { ownExpiryFindings } from '../../../services/monitor/src/members/presence/own-expiry.ts';
+import { overBudgetFinding } from '../../../services/monitor/src/members/presence/over-budget.ts';
+import { rejectionFindings } from '../../../services/monitor/src/members/presence/rejections.ts';
+import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.ts';
+import { revokedFinding } from '../../../services/monitor/src/members/revocations/node.ts';
+import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.ts';
+import { notificationsKind } from '../../../services/monitor/src/records/notification-records.ts';
+import { restartsKind } from '../../../services/telemetry/src/records/restarts.ts';
+import { startIsolated } from '../../../services/telemetry/src/feature/isolation.ts';
 import {
   clientId,
   machineId,
@@ -46,10 +46,10 @@ import {
   since,
   sinceMs,
   viewOf,
-} from './scene.js';
-import { MemoryDirectory, VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
-import { guardedHooksOf } from '../../../services/monitor/src/core/feature/guarded-hooks.js';
-import type { RunningFeature } from '../../../services/monitor/src/core/feature/feature.js';
+} from './scene.ts';
+import { MemoryDirectory, VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.ts';
+import { guardedHooksOf } from '../../../services/monitor/src/core/feature/guarded-hooks.ts';
+import type { RunningFeature } from '../../../services/monitor/src/core/feature/feature.ts';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;
 const lostPorts = { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs, isLost: true };

@@ -5,11 +5,11 @@ import {
   requestCountsKind,
   type RiseSign,
   type Sign,
-} from '../../../services/monitor/src/records/request-counts.js';
-import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.js';
-import { withoutQuietReason } from '../../../services/monitor/src/core/findings/quiet.js';
-import { type Names, nowMs, published, sinceMs } from './scene.js';
-import { findIn } from './services.js';
+} from '../../../services/monitor/src/records/request-counts.ts';
+import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.ts';
+import { withoutQuietReason } from '../../../services/monitor/src/core/findings/quiet.ts';
+import { type Names, nowMs, published, sinceMs } from './scene.ts';
+import { findIn } from './services.ts';
 
 export function findingsOfRequests(names: Names): Finding[] {
   const find = (sign: Sign, bad: number, fields: Partial<CountedRequests> = {}): Finding[] => {

@@ -1,17 +1,17 @@
 /** The examples of the default rules. The real monitor judges made-up readings, and the real finder words the result. */
 import type { Finding } from '@starling/contract';
-import { runFinders } from '../../../services/monitor/src/core/findings/finder.js';
-import { findingKinds } from '../../../services/monitor/src/core/findings/finding-kinds.js';
-import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
-import { conditionFactsKind, factsOf } from '../../../services/monitor/src/core/rules/facts.js';
-import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.js';
-import type { Rule } from '../../../services/monitor/src/core/rules/rule.js';
-import { endingsKind } from '../../../services/monitor/src/host/expectations/endings.js';
-import { portUnitsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
-import { withServiceFacts } from '../../../services/monitor/src/host/expectations/service-facts.js';
-import { describeResult } from '../../../services/telemetry/src/machine/unit-results.js';
-import { portFaults } from '../../../services/monitor/src/records/served-ports.js';
-import { type Names, published, type Published, type Scene, since, sinceMs, viewOf } from './scene.js';
+import { runFinders } from '../../../services/monitor/src/core/findings/finder.ts';
+import { findingKinds } from '../../../services/monitor/src/core/findings/finding-kinds.ts';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
+import { conditionFactsKind, factsOf } from '../../../services/monitor/src/core/rules/facts.ts';
+import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.ts';
+import type { Rule } from '../../../services/monitor/src/core/rules/rule.ts';
+import { endingsKind } from '../../../services/monitor/src/host/expectations/endings.ts';
+import { portUnitsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
+import { withServiceFacts } from '../../../services/monitor/src/host/expectations/service-facts.ts';
+import { describeResult } from '../../../services/telemetry/src/machine/unit-results.ts';
+import { portFaults } from '../../../services/monitor/src/records/served-ports.ts';
+import { type Names, published, type Published, type Scene, since, sinceMs, viewOf } from './scene.ts';
 
 /** What a collector reads. The default is 1 for a rule with the threshold 0, and 97.1 % for other rules. */
 interface Measured {

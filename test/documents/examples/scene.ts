@@ -1,6 +1,6 @@
 /** A made-up network of three machines, in which the real finders find the examples of docs/reference/messages.txt. */
 import type { AsOf, NodeStatus } from '@starling/contract';
-import { type FinderView, finderViewOf } from '../../../services/monitor/src/core/findings/finder.js';
+import { type FinderView, finderViewOf } from '../../../services/monitor/src/core/findings/finder.ts';
 
 /** Everything in the examples that a user has named. */
 export interface Names {

@@ -1,40 +1,40 @@
 /** The examples about checks, containers, and the services of hosts. */
 import type { Finding } from '@starling/contract';
-import { subjectId } from '../../../services/monitor/src/core/causes/subject.js';
-import { withCommonFaults } from '../../../services/monitor/src/core/causes/everywhere.js';
-import { Graph } from '../../../services/monitor/src/core/causes/graph.js';
-import { type Finder, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
-import { readPolicy } from '../../../services/monitor/src/core/policy/policy.js';
-import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.js';
-import { containerFindings } from '../../../services/monitor/src/host/docker/faults.js';
+import { subjectId } from '../../../services/monitor/src/core/causes/subject.ts';
+import { withCommonFaults } from '../../../services/monitor/src/core/causes/everywhere.ts';
+import { Graph } from '../../../services/monitor/src/core/causes/graph.ts';
+import { type Finder, runFinders } from '../../../services/monitor/src/core/findings/finder.ts';
+import { readPolicy } from '../../../services/monitor/src/core/policy/policy.ts';
+import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.ts';
+import { containerFindings } from '../../../services/monitor/src/host/docker/faults.ts';
 import {
   resolverFindings,
   resolverHealthKind,
-} from '../../../services/monitor/src/host/expectations/resolver-health.js';
-import { containerStatesKind } from '../../../services/monitor/src/records/container-states.js';
-import { reachedPortsKind } from '../../../services/monitor/src/traffic/entrances/reached-ports.js';
-import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
-import { localServicesKind } from '../../../services/monitor/src/traffic/common/local-services-record.js';
-import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
+} from '../../../services/monitor/src/host/expectations/resolver-health.ts';
+import { containerStatesKind } from '../../../services/monitor/src/records/container-states.ts';
+import { reachedPortsKind } from '../../../services/monitor/src/traffic/entrances/reached-ports.ts';
+import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.ts';
+import { localServicesKind } from '../../../services/monitor/src/traffic/common/local-services-record.ts';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.ts';
 import {
   healthyReport,
   type ServiceReport,
   serviceReportsKind,
-} from '../../../services/monitor/src/traffic/common/service-reports.js';
-import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.js';
-import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.js';
-import { checkQualityKind, type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
-import { VerdictMemory } from '../../../services/monitor/src/traffic/checks/verdict-memory.js';
-import { verdictsOf } from '../../../services/monitor/src/traffic/checks/verdicts.js';
-import { dependencyFindings } from '../../../services/monitor/src/traffic/dependencies/findings.js';
-import { endedLocalServices } from '../../../services/monitor/src/traffic/dependencies/local-needs.js';
-import { asChangedAnswer } from '../../../services/monitor/src/traffic/entrances/changed-answers.js';
-import { checkOfEntrance } from '../../../services/monitor/src/traffic/entrances/entrance-checks.js';
+} from '../../../services/monitor/src/traffic/common/service-reports.ts';
+import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.ts';
+import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.ts';
+import { checkQualityKind, type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.ts';
+import { VerdictMemory } from '../../../services/monitor/src/traffic/checks/verdict-memory.ts';
+import { verdictsOf } from '../../../services/monitor/src/traffic/checks/verdicts.ts';
+import { dependencyFindings } from '../../../services/monitor/src/traffic/dependencies/findings.ts';
+import { endedLocalServices } from '../../../services/monitor/src/traffic/dependencies/local-needs.ts';
+import { asChangedAnswer } from '../../../services/monitor/src/traffic/entrances/changed-answers.ts';
+import { checkOfEntrance } from '../../../services/monitor/src/traffic/entrances/entrance-checks.ts';
 import {
   blockedSiteFindings,
   brokenFromStartFindings,
-} from '../../../services/monitor/src/traffic/entrances/host-findings.js';
-import { withCulprits } from '../../../services/monitor/src/traffic/examination/findings.js';
+} from '../../../services/monitor/src/traffic/entrances/host-findings.ts';
+import { withCulprits } from '../../../services/monitor/src/traffic/examination/findings.ts';
 import {
   allIds,
   clientId,
@@ -47,7 +47,7 @@ import {
   since,
   sinceMs,
   viewOf,
-} from './scene.js';
+} from './scene.ts';
 
 type Check = ReturnType<typeof checkOfEntrance>;
 

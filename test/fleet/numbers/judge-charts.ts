@@ -2,9 +2,9 @@
 import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
 import { maxRoundingFactor } from '@starling/telemetry/history/format/packed-values';
 import { minSlowReadingInterval } from '@starling/telemetry/measuring/sampler';
-import type { Shown, Transcript } from './play.js';
-import { gossipIdOf } from './questions.js';
-import { type MetricName, metrics, type Outage, type Period, type Story, type TrueSeries } from './story.js';
+import type { Shown, Transcript } from './play.ts';
+import { gossipIdOf } from './questions.ts';
+import { type MetricName, metrics, type Outage, type Period, type Story, type TrueSeries } from './story.ts';
 import {
   blindPeriods,
   type Bounds,
@@ -16,7 +16,7 @@ import {
   storeSlack,
   truthOfStep,
   widen,
-} from './truth.js';
+} from './truth.ts';
 
 type Chart = Transcript['charts'][number];
 

@@ -1,8 +1,8 @@
 /** Judges `/metrics` and `/metrics/network` as Prometheus reads them: by their values, their resets and their rates. */
 import { groupBy } from '@starling/contract';
-import type { Scrape } from './play.js';
-import { type MetricName, metrics, type Period, readingAt, type Story, type TrueSeries } from './story.js';
-import { blindPeriods, type Bounds, boundsIn, describeBounds, isWithin, overlaps, truthOfStep } from './truth.js';
+import type { Scrape } from './play.ts';
+import { type MetricName, metrics, type Period, readingAt, type Story, type TrueSeries } from './story.ts';
+import { blindPeriods, type Bounds, boundsIn, describeBounds, isWithin, overlaps, truthOfStep } from './truth.ts';
 
 type Page = 'ownPage' | 'networkPage';
 

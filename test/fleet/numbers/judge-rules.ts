@@ -1,9 +1,9 @@
 /** Judges the rules and their previews. Both compare each series on its own, so the placement of replicas does not matter. */
-import { firingSpans, isPartial } from '../../../ui/src/domain/alert-preview.js';
-import type { Scrape, Transcript } from './play.js';
-import { type OracleRule, rules, ruleWindowSeconds } from './questions.js';
-import type { Period, Story, TrueSeries } from './story.js';
-import { blindPeriods, boundsIn, type Bounds, isWithin, overlaps, storeSlack, widen } from './truth.js';
+import { firingSpans, isPartial } from '../../../ui/src/domain/alert-preview.ts';
+import type { Scrape, Transcript } from './play.ts';
+import { type OracleRule, rules, ruleWindowSeconds } from './questions.ts';
+import type { Period, Story, TrueSeries } from './story.ts';
+import { blindPeriods, boundsIn, type Bounds, isWithin, overlaps, storeSlack, widen } from './truth.ts';
 
 /** A good value ends a condition within this time. */
 const settleSeconds = ruleWindowSeconds + storeSlack.late + 30;

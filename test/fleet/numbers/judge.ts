@@ -1,9 +1,9 @@
 /** Compares what the doors have shown with the true story. Each door must tell that story, or mark what it lacks. */
-import { judgeChart, judgeHistory, judgeLink } from './judge-charts.js';
-import { judgePage } from './judge-prometheus.js';
-import { judgeConditions, judgePreview } from './judge-rules.js';
-import type { Transcript } from './play.js';
-import type { Story } from './story.js';
+import { judgeChart, judgeHistory, judgeLink } from './judge-charts.ts';
+import { judgePage } from './judge-prometheus.ts';
+import { judgeConditions, judgePreview } from './judge-rules.ts';
+import type { Transcript } from './play.ts';
+import type { Story } from './story.ts';
 
 /** Returns one sentence for each fault. */
 export function judge(story: Story, { startMs, charts, histories, links, previews, scrapes }: Transcript): string[] {

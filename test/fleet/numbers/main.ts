@@ -1,8 +1,8 @@
 /** The command line of the oracle for numbers (docs/develop/testing.md). */
 import { parseArgs } from 'node:util';
-import { judge } from './judge.js';
-import { play } from './play.js';
-import { type Story, storyOf } from './story.js';
+import { judge } from './judge.ts';
+import { play } from './play.ts';
+import { type Story, storyOf } from './story.ts';
 
 const usage = `Usage: npm run oracle -- [OPTIONS]
 

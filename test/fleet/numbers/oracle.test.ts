@@ -1,9 +1,9 @@
 /** A few seeds of the oracle for numbers. `npm run oracle` plays many. */
 import { beforeAll, expect, it } from 'vitest';
-import { isThorough } from '../../support/repetitions.js';
-import { judge } from './judge.js';
-import { play, type Transcript } from './play.js';
-import { storyOf } from './story.js';
+import { isThorough } from '../../support/repetitions.ts';
+import { judge } from './judge.ts';
+import { play, type Transcript } from './play.ts';
+import { storyOf } from './story.ts';
 
 /** In this story, nodes stop and crash, a counter's file is deleted, and a replica follows another after a pause. */
 const story = storyOf(21);

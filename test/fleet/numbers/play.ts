@@ -1,10 +1,10 @@
 /** Plays a story, and writes down what each door shows. This file judges nothing. */
 import { type ConditionInfo, type HistoryResponse, seriesCsv, type SeriesResponse } from '@starling/contract';
-import { askSingleSeries, seriesCountOf, type SingleSeries } from '../../../ui/src/domain/alert-preview.js';
-import { Dice } from '../search/dice.js';
-import { filters, ranges, rules, rulesFile } from './questions.js';
-import { Stage } from './stage.js';
-import { type MetricName, metrics, type Story } from './story.js';
+import { askSingleSeries, seriesCountOf, type SingleSeries } from '../../../ui/src/domain/alert-preview.ts';
+import { Dice } from '../search/dice.ts';
+import { filters, ranges, rules, rulesFile } from './questions.ts';
+import { Stage } from './stage.ts';
+import { type MetricName, metrics, type Story } from './story.ts';
 
 type Query = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 /** The rules and the charts with which the oracle examines a story. */
-import type { MetricName, TrueSeries } from './story.js';
+import type { MetricName, TrueSeries } from './story.ts';
 
 export interface OracleRule {
   readonly metric: MetricName;

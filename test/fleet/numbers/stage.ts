@@ -2,12 +2,12 @@
 import { groupBy } from '@starling/contract';
 import { nodeFeatures } from '@starling/monitor/node-features';
 import type { ListedFeature } from '@starling/telemetry/feature/feature-list';
-import { debian } from '../rig/debian.js';
-import { RecordedEngine } from '../rig/docker.js';
-import { Fleet } from '../rig/fleet.js';
-import { gigabyte, type Machine } from '../rig/machine.js';
-import { textFileFolder } from '../rig/node.js';
-import { epochMs } from '../rig/time.js';
+import { debian } from '../rig/debian.ts';
+import { RecordedEngine } from '../rig/docker.ts';
+import { Fleet } from '../rig/fleet.ts';
+import { gigabyte, type Machine } from '../rig/machine.ts';
+import { textFileFolder } from '../rig/node.ts';
+import { epochMs } from '../rig/time.ts';
 import {
   isMachineOff,
   metrics,
@@ -17,7 +17,7 @@ import {
   readingAt,
   type Story,
   type TrueSeries,
-} from './story.js';
+} from './story.ts';
 
 const usedFeatures = new Set(['handover', 'policy', 'appMetrics', 'conditions', 'history', 'longHistory', 'series']);
 const features = Object.entries<ListedFeature>(nodeFeatures.features).map(

@@ -2,7 +2,7 @@
  * A story of true numbers: gauges and counters that begin, change, pause and end, on machines that come and go. This file knows
  * nothing of Starling, so any player can stage a story. All times are seconds since the start of the story.
  */
-import { Dice } from '../search/dice.js';
+import { Dice } from '../search/dice.ts';
 
 export interface Period {
   readonly from: number;

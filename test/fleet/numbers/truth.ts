@@ -4,8 +4,8 @@
  */
 import { limits } from '@starling/gossip';
 import { slowReadingLeadMs } from '@starling/telemetry/measuring/sampler';
-import { scrapeIntervalMs } from '../../../services/monitor/src/host/applications/rising-total.js';
-import { type Outage, type Period, type Story, type TrueSeries } from './story.js';
+import { scrapeIntervalMs } from '../../../services/monitor/src/host/applications/rising-total.ts';
+import { type Outage, type Period, type Story, type TrueSeries } from './story.ts';
 
 export interface Bounds {
   readonly low: number;

@@ -2,8 +2,8 @@
  * Lets calm hours pass at almost no cost: all nodes sleep at once, as on suspended machines, while the machines, their
  * jobs and all clocks go on. A test of anything that needs unbroken hours, such as a forecast, must use `fleet.run`.
  */
-import type { Fleet } from './fleet.js';
-import { type Duration, toMs } from './time.js';
+import type { Fleet } from './fleet.ts';
+import { type Duration, toMs } from './time.ts';
 
 /** The nodes stay awake for this time before each sleep, so that the effects of the last act can become findings. */
 const settlingMs = toMs('2m');

@@ -9,12 +9,12 @@
  * - `stalled`: the senders keep stalling.
  */
 import assert from 'node:assert/strict';
-import type { MadeUpCluster } from './cluster.js';
-import { EndedIncidents } from './ended-incidents.js';
-import type { Fleet, Message } from './fleet.js';
-import { prepareRepair } from './repair.js';
-import { starve } from './starvation.js';
-import type { Duration } from './time.js';
+import type { MadeUpCluster } from './cluster.ts';
+import { EndedIncidents } from './ended-incidents.ts';
+import type { Fleet, Message } from './fleet.ts';
+import { prepareRepair } from './repair.ts';
+import { starve } from './starvation.ts';
+import type { Duration } from './time.ts';
 
 export const circumstances = ['plain', 'early', 'twice', 'restarted', 'replaced', 'stalled'] as const;
 

@@ -2,14 +2,14 @@
 import type { ApiServerProbe } from '@starling/monitor/platform/kubernetes/api-server';
 import type { Cluster, ClusterSnapshot } from '@starling/monitor/platform/kubernetes/cluster';
 import type { Probes } from '@starling/monitor/platform/probes/probes';
-import { machineOf } from '../../../services/monitor/src/watchers/cluster.js';
-import { readMachineLabels } from '../../../services/telemetry/src/kubernetes/machine-labels.js';
-import type { MadeUpCluster } from './cluster.js';
-import { ControllerCounts } from './controller-counts.js';
-import { backendAddress, controllerAddress } from './ingress.js';
-import type { Machine } from './machine.js';
-import { epochMs, toMs, type VirtualProcess } from './time.js';
-import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
+import { machineOf } from '../../../services/monitor/src/watchers/cluster.ts';
+import { readMachineLabels } from '../../../services/telemetry/src/kubernetes/machine-labels.ts';
+import type { MadeUpCluster } from './cluster.ts';
+import { ControllerCounts } from './controller-counts.ts';
+import { backendAddress, controllerAddress } from './ingress.ts';
+import type { Machine } from './machine.ts';
+import { epochMs, toMs, type VirtualProcess } from './time.ts';
+import type { MonitorBase } from '../../../services/node/src/monitor/features.ts';
 
 type DnsResult = Awaited<ReturnType<Probes['queryDns']>>;
 

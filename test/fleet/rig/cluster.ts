@@ -10,16 +10,16 @@ import type {
   DeclaredObject,
 } from '@starling/monitor/platform/kubernetes/cluster';
 import type { Labels, PodState, WorkloadPod } from '@starling/monitor/platform/kubernetes/pods';
-import { declarationOfWorkload, declaredService } from '../../../services/monitor/src/watchers/declarations.js';
-import { warningOf } from '../../../services/monitor/src/watchers/workloads.js';
-import { recorded } from '../../support/recorded-cluster.js';
-import { withCluster } from './cluster-api.js';
-import { MadeUpCronJob } from './cron-job.js';
-import { Fleet, type FleetSpec } from './fleet.js';
-import { MadeUpIngress } from './ingress.js';
-import type { Machine, MachineSpec } from './machine.js';
-import { PodNetwork } from './pod-network.js';
-import { type Duration, epochMs, toMs } from './time.js';
+import { declarationOfWorkload, declaredService } from '../../../services/monitor/src/watchers/declarations.ts';
+import { warningOf } from '../../../services/monitor/src/watchers/workloads.ts';
+import { recorded } from '../../support/recorded-cluster.ts';
+import { withCluster } from './cluster-api.ts';
+import { MadeUpCronJob } from './cron-job.ts';
+import { Fleet, type FleetSpec } from './fleet.ts';
+import { MadeUpIngress } from './ingress.ts';
+import type { Machine, MachineSpec } from './machine.ts';
+import { PodNetwork } from './pod-network.ts';
+import { type Duration, epochMs, toMs } from './time.ts';
 
 /** For each fault of a pod, the recorded workload that had it. */
 const recordings = {

@@ -3,8 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { apiRoutes, type RouteHandlers } from '@starling/contract';
 import { vi } from 'vitest';
-import { runInProcess } from '../../support/command-in-process.js';
-import type { Machine } from './machine.js';
+import { runInProcess } from '../../support/command-in-process.ts';
+import type { Machine } from './machine.ts';
 
 export async function runCommand(
   { name, node }: Machine,

@@ -1,9 +1,9 @@
 /** The metrics of the pods of the made-up ingress controller. Without an entry in `traffic`, nobody visits the sites. */
 import type { PageRequest } from '@starling/monitor/platform/probes/probes';
 import type { PodEndpoint } from '@starling/monitor/platform/kubernetes/cluster';
-import type { MadeUpCluster, Pod } from './cluster.js';
-import type { Machine } from './machine.js';
-import { answerPage, metricsPort, type SiteTraffic, TraefikMetrics, visit } from './router.js';
+import type { MadeUpCluster, Pod } from './cluster.ts';
+import type { Machine } from './machine.ts';
+import { answerPage, metricsPort, type SiteTraffic, TraefikMetrics, visit } from './router.ts';
 
 const countsByCluster = new WeakMap<MadeUpCluster, ControllerCounts>();
 

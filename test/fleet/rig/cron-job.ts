@@ -1,6 +1,6 @@
 /** A CronJob of a made-up cluster. Its runs may overlap, as by default. */
 import type { ClusterCronJob } from '@starling/monitor/platform/kubernetes/cluster';
-import { type Duration, toMs } from './time.js';
+import { type Duration, toMs } from './time.ts';
 
 export class MadeUpCronJob {
   /** While this is true, each run ends with a failure. */

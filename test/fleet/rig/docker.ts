@@ -7,10 +7,10 @@ import type { PageRequest } from '@starling/monitor/platform/probes/probes';
 import {
   MadeUpNamespace,
   type Outcome,
-} from '../../../services/monitor/src/traffic/dependencies/namespaces.fixture.js';
-import type { Machine } from './machine.js';
-import type { Service } from './service.js';
-import type { VirtualProcess } from './time.js';
+} from '../../../services/monitor/src/traffic/dependencies/namespaces.fixture.ts';
+import type { Machine } from './machine.ts';
+import type { Service } from './service.ts';
+import type { VirtualProcess } from './time.ts';
 
 interface Listed {
   readonly Id: string;

@@ -2,7 +2,7 @@
 import { type WholeIncident, wholeIncidentsOf } from '@starling/contract';
 import { describeIncident } from '@starling/monitor/core/incidents/incident';
 import type { Findings } from '@starling/monitor/core/findings/findings';
-import type { Fleet } from './fleet.js';
+import type { Fleet } from './fleet.ts';
 
 /** An incident counts as ended once two looks in a row have found it closed and equal. */
 const intervalMs = 20_000;

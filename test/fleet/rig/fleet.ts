@@ -13,15 +13,15 @@ import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import type { ProbeRequest } from '@starling/monitor/platform/probes/probes';
 import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/monitor/policy';
 import { type Random, seededRandom } from '@starling/gossip';
-import { cluster } from '../../protocol/simulator/src/toy-crypto.js';
-import { createKey, type Key } from './keys.js';
-import { Machine, type MachineSpec } from './machine.js';
-import { Network } from './network.js';
-import { Receivers, type WebhookBody } from './receivers.js';
-import { type Duration, epochMs, type Task, Timeline, toMs } from './time.js';
-import { Traffic } from './traffic.js';
-import { gossipPort } from './transport.js';
-import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
+import { cluster } from '../../protocol/simulator/src/toy-crypto.ts';
+import { createKey, type Key } from './keys.ts';
+import { Machine, type MachineSpec } from './machine.ts';
+import { Network } from './network.ts';
+import { Receivers, type WebhookBody } from './receivers.ts';
+import { type Duration, epochMs, type Task, Timeline, toMs } from './time.ts';
+import { Traffic } from './traffic.ts';
+import { gossipPort } from './transport.ts';
+import type { MonitorBase } from '../../../services/node/src/monitor/features.ts';
 
 export interface FleetSpec {
   readonly machines: readonly MachineSpec[];

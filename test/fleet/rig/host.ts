@@ -1,10 +1,10 @@
 /** The system calls through which a node observes its made-up machine. */
 import type { Host, SpaceAnswer } from '@starling/telemetry/machine/host';
 import { NoAnswerError } from '@starling/telemetry/machine/errors';
-import { openText } from '../../../services/telemetry/src/machine/memory-host.fixture.js';
-import { systemError } from './file-tree.js';
-import type { Machine, Mount } from './machine.js';
-import type { VirtualProcess } from './time.js';
+import { openText } from '../../../services/telemetry/src/machine/memory-host.fixture.ts';
+import { systemError } from './file-tree.ts';
+import type { Machine, Mount } from './machine.ts';
+import type { VirtualProcess } from './time.ts';
 
 const blockBytes = 4_096;
 const programMs = 20;

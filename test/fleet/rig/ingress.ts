@@ -5,12 +5,12 @@ import type { ClusterNetworkPolicy } from '@starling/monitor/platform/kubernetes
 import type { ClusterRoute, RoutedService, RouteSnapshot } from '@starling/monitor/platform/kubernetes/routes';
 import type { DeclaredObject } from '@starling/monitor/platform/kubernetes/cluster';
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
-import { networkPolicyOf } from '../../../services/monitor/src/watchers/network-policies.js';
-import { counterNamesOfIngress } from '../../../services/monitor/src/watchers/counter-names.js';
-import { declaredIngress } from '../../../services/monitor/src/watchers/declarations.js';
-import { ingressRouteOf } from '../../../services/monitor/src/watchers/routes.js';
-import type { MadeUpCluster } from './cluster.js';
-import { epochMs, toMs } from './time.js';
+import { networkPolicyOf } from '../../../services/monitor/src/watchers/network-policies.ts';
+import { counterNamesOfIngress } from '../../../services/monitor/src/watchers/counter-names.ts';
+import { declaredIngress } from '../../../services/monitor/src/watchers/declarations.ts';
+import { ingressRouteOf } from '../../../services/monitor/src/watchers/routes.ts';
+import type { MadeUpCluster } from './cluster.ts';
+import { epochMs, toMs } from './time.ts';
 
 export const controllerAddress = '10.96.0.80';
 /** The address of every other Service. The host name of a request tells them apart. */

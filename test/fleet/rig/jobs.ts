@@ -1,11 +1,11 @@
 /** Runs a made-up command under `starling job`. The job's file has the real format. */
 import { identifyProcess } from '@starling/telemetry/measuring/job-runs';
-import type { JobOptions } from '../../../services/cli/src/jobs/job-options.js';
-import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/jobs/job-state.js';
-import type { Machine } from './machine.js';
-import { textFileFolder } from './node.js';
-import { connect } from './probes.js';
-import { type Duration, toMs } from './time.js';
+import type { JobOptions } from '../../../services/cli/src/jobs/job-options.ts';
+import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/jobs/job-state.ts';
+import type { Machine } from './machine.ts';
+import { textFileFolder } from './node.ts';
+import { connect } from './probes.ts';
+import { type Duration, toMs } from './time.ts';
 
 export interface JobSpec {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** The journal of a made-up machine, and the `journalctl` that reads the journal. */
-import type { Machine } from './machine.js';
+import type { Machine } from './machine.ts';
 
 export class Journal {
   /** The unit of each call of `journalctl`. */

@@ -1,6 +1,6 @@
 /** The files of /proc and /sys that change while a made-up machine runs. Formats follow debian-12.json. */
-import { debian, withValues } from './debian.js';
-import type { Machine, Mount } from './machine.js';
+import { debian, withValues } from './debian.ts';
+import type { Machine, Mount } from './machine.ts';
 
 /** One line of /proc/net/tcp. */
 export interface TcpSocket {

@@ -1,8 +1,8 @@
 /** Ed25519 keys that follow from the seed of a fleet, so that a run can be repeated. */
 import { createPublicKey, sign } from 'node:crypto';
 import type { Random } from '@starling/gossip';
-import type { ToyKey } from '../../protocol/simulator/src/toy-crypto.js';
-import { keyOfSeed } from '../../support/seeded-key.js';
+import type { ToyKey } from '../../protocol/simulator/src/toy-crypto.ts';
+import { keyOfSeed } from '../../support/seeded-key.ts';
 
 export interface Key extends ToyKey {
   readonly sign: (message: Uint8Array) => Uint8Array;

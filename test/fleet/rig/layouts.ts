@@ -1,7 +1,7 @@
 /** Fleets that many tests start from. */
-import type { FleetSpec } from './fleet.js';
-import { gigabyte, type MachineSpec } from './machine.js';
-import type { ServiceSpec } from './service.js';
+import type { FleetSpec } from './fleet.ts';
+import { gigabyte, type MachineSpec } from './machine.ts';
+import type { ServiceSpec } from './service.ts';
 
 /** Returns `host-1`, `host-2` and so on, without services of their own. The first two hosts are senders. */
 export function hosts(count: number, specOf: (number: number) => Partial<MachineSpec> = () => ({})): MachineSpec[] {

@@ -1,15 +1,15 @@
 /** A made-up Debian machine: its power, its disks, its services, and the Starling node that observes them. */
-import { debian } from './debian.js';
-import type { RecordedEngine } from './docker.js';
-import { FileTree } from './file-tree.js';
-import type { Fleet } from './fleet.js';
-import { Journal } from './journal.js';
-import { addKernelFiles, type TcpSocket } from './kernel-files.js';
-import type { Network } from './network.js';
-import { NodeService } from './node.js';
-import { ss, systemctl } from './programs.js';
-import { Service, type ServiceSpec } from './service.js';
-import { type Duration, epochMs, type Task, type Timeline, toMs } from './time.js';
+import { debian } from './debian.ts';
+import type { RecordedEngine } from './docker.ts';
+import { FileTree } from './file-tree.ts';
+import type { Fleet } from './fleet.ts';
+import { Journal } from './journal.ts';
+import { addKernelFiles, type TcpSocket } from './kernel-files.ts';
+import type { Network } from './network.ts';
+import { NodeService } from './node.ts';
+import { ss, systemctl } from './programs.ts';
+import { Service, type ServiceSpec } from './service.ts';
+import { type Duration, epochMs, type Task, type Timeline, toMs } from './time.ts';
 
 export interface MachineSpec {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The network between the made-up machines: who reaches whom, with which loss and delay, and which names exist. */
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import type { Random } from '@starling/gossip';
-import type { Machine, MachineSpec } from './machine.js';
+import type { Machine, MachineSpec } from './machine.ts';
 
 /** A fault of the packets from some machines to others. A field that is left out matches everything. */
 export interface PathFault {

@@ -1,8 +1,8 @@
 /** Adds and replaces the machines of a made-up cluster, as a provider does. */
-import { withCluster } from './cluster-api.js';
-import type { MadeUpCluster } from './cluster.js';
-import type { Machine } from './machine.js';
-import { gossipPort } from './transport.js';
+import { withCluster } from './cluster-api.ts';
+import type { MadeUpCluster } from './cluster.ts';
+import type { Machine } from './machine.ts';
+import { gossipPort } from './transport.ts';
 
 type Prepare = (machine: Machine) => void;
 

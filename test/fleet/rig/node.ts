@@ -7,34 +7,34 @@ import { openMachine } from '@starling/telemetry/machine/machine';
 import { decodeCredential, seededRandom } from '@starling/gossip';
 import type { NodeCertificates } from '@starling/network';
 import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';
-import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.js';
-import type { OwnNode } from '../../../services/telemetry/src/feature/feature.js';
-import { routeHandlers } from '../../../services/node/src/api/api-server.js';
-import { jsonPieces } from '../../../services/node/src/api/json-body.js';
-import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
-import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.js';
-import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
-import { monitorMode } from '../../../services/node/src/monitor/monitor.js';
-import { readSettings } from '../../../services/node/src/monitor/settings.js';
-import { telemetryOnlyMode } from '../../../services/node/src/telemetry-only.js';
-import type { Platform } from '../../../services/node/src/wiring/platform.js';
+import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.ts';
+import type { OwnNode } from '../../../services/telemetry/src/feature/feature.ts';
+import { routeHandlers } from '../../../services/node/src/api/api-server.ts';
+import { jsonPieces } from '../../../services/node/src/api/json-body.ts';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
+import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.ts';
+import { type RunningNode, startNode } from '../../../services/node/src/compose.ts';
+import { monitorMode } from '../../../services/node/src/monitor/monitor.ts';
+import { readSettings } from '../../../services/node/src/monitor/settings.ts';
+import { telemetryOnlyMode } from '../../../services/node/src/telemetry-only.ts';
+import type { Platform } from '../../../services/node/src/wiring/platform.ts';
 import {
   cluster,
   toyCredential,
   toyCredentialFacts,
   toySign,
   toyVerify,
-} from '../../protocol/simulator/src/toy-crypto.js';
-import { hostOf } from './host.js';
-import { createKey, type Key } from './keys.js';
-import type { Machine } from './machine.js';
-import { probesOf } from './probes.js';
-import { Service } from './service.js';
-import { type Duration, epochMs, toMs, type VirtualProcess } from './time.js';
-import { FleetTransport, gossipPort } from './transport.js';
-import type { ApiOptions } from '../../../services/node/src/api/api-types.js';
-import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
-import type { IncidentsReader } from '../../../services/node/src/monitor/incident-handlers.js';
+} from '../../protocol/simulator/src/toy-crypto.ts';
+import { hostOf } from './host.ts';
+import { createKey, type Key } from './keys.ts';
+import type { Machine } from './machine.ts';
+import { probesOf } from './probes.ts';
+import { Service } from './service.ts';
+import { type Duration, epochMs, toMs, type VirtualProcess } from './time.ts';
+import { FleetTransport, gossipPort } from './transport.ts';
+import type { ApiOptions } from '../../../services/node/src/api/api-types.ts';
+import type { MonitorBase } from '../../../services/node/src/monitor/features.ts';
+import type { IncidentsReader } from '../../../services/node/src/monitor/incident-handlers.ts';
 
 /** STARLING_TEST_WITHOUT switches one exception of the logic of causes off, to show that its story then fails. */
 const omittedException = process.env['STARLING_TEST_WITHOUT'];

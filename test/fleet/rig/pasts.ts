@@ -7,9 +7,9 @@ import { isAbsence, kindOf } from '@starling/monitor/core/findings/finding-kinds
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { networkIncidents } from '@starling/monitor/network-incidents';
-import type { Fleet } from './fleet.js';
-import type { Machine } from './machine.js';
-import { epochMs } from './time.js';
+import type { Fleet } from './fleet.ts';
+import type { Machine } from './machine.ts';
+import { epochMs } from './time.ts';
 
 /** The time within which a node notices a missing machine or a failed check. A shorter fault may escape a node. */
 const detectionMs = 30_000;

@@ -6,10 +6,10 @@
  *     for (const machine of west.machines) machine.cutPower();
  *     const mend = fleet.network.cutLine('west');
  */
-import { MadeUpCluster, podSettings } from './cluster.js';
-import { controller } from './ingress.js';
-import type { Machine, MachineSpec } from './machine.js';
-import type { PublicServer } from './network.js';
+import { MadeUpCluster, podSettings } from './cluster.ts';
+import { controller } from './ingress.ts';
+import type { Machine, MachineSpec } from './machine.ts';
+import type { PublicServer } from './network.ts';
 
 /** Returns a sender with a public address. Every public host is a seed. */
 export function publicHost(name: string, changes: Partial<MachineSpec> = {}): MachineSpec {

@@ -5,8 +5,8 @@
  * test/hosts/kubernetes/platform-admission.test.ts has the rights that the pods need on each platform.
  */
 import type { V1Taint } from '@kubernetes/client-node';
-import type { MadeUpCluster } from './cluster.js';
-import { gigabyte, type Machine } from './machine.js';
+import type { MadeUpCluster } from './cluster.ts';
+import { gigabyte, type Machine } from './machine.ts';
 
 export interface Platform {
   readonly name: string;

@@ -2,9 +2,9 @@
 import {
   MadeUpNamespace,
   type Outcome,
-} from '../../../services/monitor/src/traffic/dependencies/namespaces.fixture.js';
-import type { MadeUpCluster, Pod, Workload } from './cluster.js';
-import { epochMs } from './time.js';
+} from '../../../services/monitor/src/traffic/dependencies/namespaces.fixture.ts';
+import type { MadeUpCluster, Pod, Workload } from './cluster.ts';
+import { epochMs } from './time.ts';
 
 /** `errors` is a server that accepts connections, and fails every request. A `locked` server answers no request. */
 export type ServiceFault = 'wrong port' | 'wrong selector' | 'blocked' | 'errors' | 'locked';

@@ -1,10 +1,10 @@
 /** Answers the probes of checks and the queries to DNS from the state of the made-up services and network. */
 import { isIP } from 'node:net';
 import type { ProbeRequest, Probes, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
-import type { Machine } from './machine.js';
-import { readPageOn } from './router.js';
-import type { Service } from './service.js';
-import type { VirtualProcess } from './time.js';
+import type { Machine } from './machine.ts';
+import { readPageOn } from './router.ts';
+import type { Service } from './service.ts';
+import type { VirtualProcess } from './time.ts';
 
 type Answer = Pick<ServiceProbeResult, 'outcome' | 'durationMs'> & Partial<ServiceProbeResult>;
 

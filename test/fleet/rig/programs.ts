@@ -1,8 +1,8 @@
 /** `systemctl` and `ss` of a made-up machine, as an unprivileged user sees them. An unknown use throws. */
-import { debian } from './debian.js';
-import { listenState, tcpSockets } from './kernel-files.js';
-import type { Machine } from './machine.js';
-import type { Service, UnitState } from './service.js';
+import { debian } from './debian.ts';
+import { listenState, tcpSockets } from './kernel-files.ts';
+import type { Machine } from './machine.ts';
+import type { Service, UnitState } from './service.ts';
 
 const unitStates: Readonly<Record<UnitState, { readonly ActiveState: string; readonly SubState: string }>> = {
   inactive: { ActiveState: 'inactive', SubState: 'dead' },

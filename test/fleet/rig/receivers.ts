@@ -1,9 +1,9 @@
 /** The services that get the notifications of the fleet: a chat for people, and a webhook for programs. */
 import type { Finding } from '@starling/contract';
 import type { ReceiverTransport } from '@starling/monitor/core/feature/receiver-transport';
-import { DeliveryError } from '../../../services/monitor/src/alerting/notifications/delivery-queue.js';
-import type { Machine } from './machine.js';
-import type { VirtualProcess } from './time.js';
+import { DeliveryError } from '../../../services/monitor/src/alerting/notifications/delivery-queue.ts';
+import type { Machine } from './machine.ts';
+import type { VirtualProcess } from './time.ts';
 
 /** One request that a receiver has accepted. */
 export interface Delivery {

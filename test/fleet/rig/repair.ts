@@ -1,7 +1,7 @@
 /** Undoes any named fault, so that a story can plant the same fault again. */
-import type { MadeUpCluster } from './cluster.js';
-import type { Fleet } from './fleet.js';
-import type { Machine } from './machine.js';
+import type { MadeUpCluster } from './cluster.ts';
+import type { Fleet } from './fleet.ts';
+import type { Machine } from './machine.ts';
 
 /** Call this function while all is well. Returns the function that repairs whatever has been broken since. */
 export function prepareRepair(fleet: Fleet, cluster?: MadeUpCluster): () => void {

@@ -1,8 +1,8 @@
 /** Made-up routers that count the requests of made-up visitors: nginx in its access log, and Traefik in its metrics. */
 import type { PageRequest } from '@starling/monitor/platform/probes/probes';
-import type { Fleet } from './fleet.js';
-import type { Machine } from './machine.js';
-import { outcomeOf } from './visitors.js';
+import type { Fleet } from './fleet.ts';
+import type { Machine } from './machine.ts';
+import { outcomeOf } from './visitors.ts';
 
 /** The visitors of one site. A test may change the fields at any time. */
 export interface SiteTraffic {

@@ -1,8 +1,8 @@
 /** A made-up systemd service. It shows in the units, control groups, processes and sockets of its machine. */
-import { debian, withValues } from './debian.js';
-import type { Machine } from './machine.js';
-import { type Duration, VirtualProcess } from './time.js';
-import type { ConnectionStyle } from './traffic.js';
+import { debian, withValues } from './debian.ts';
+import type { Machine } from './machine.ts';
+import { type Duration, VirtualProcess } from './time.ts';
+import type { ConnectionStyle } from './traffic.ts';
 
 export interface ServiceSpec {
   /** The unit's name without `.service`. */

@@ -1,9 +1,9 @@
 /** A cluster that a public host watches, and the comparison of the uptimes of its site with the truth. */
 import { expect } from 'vitest';
-import type { MadeUpCluster } from './cluster.js';
-import { Fleet } from './fleet.js';
-import type { MachineSpec } from './machine.js';
-import { podsOf, publicHost, shopCluster } from './places.js';
+import type { MadeUpCluster } from './cluster.ts';
+import { Fleet } from './fleet.ts';
+import type { MachineSpec } from './machine.ts';
+import { podsOf, publicHost, shopCluster } from './places.ts';
 
 export const consent: Partial<MachineSpec> = { settings: { STARLING_PUBLIC_SITES: 'true' } };
 

@@ -1,9 +1,9 @@
 /** Starves the node of a machine, as an overbooked hypervisor does. The services of the machine keep running. */
 import assert from 'node:assert/strict';
 import { seededRandom } from '@starling/gossip';
-import type { Fleet } from './fleet.js';
-import type { Machine } from './machine.js';
-import { gossipPort } from './transport.js';
+import type { Fleet } from './fleet.ts';
+import type { Machine } from './machine.ts';
+import { gossipPort } from './transport.ts';
 
 interface Starvation {
   /** Lets the stalls grow over half a minute. */

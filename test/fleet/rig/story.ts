@@ -1,11 +1,11 @@
 /** A test that tells the story of an incident. Every finding that the test waits for must also be in the node's past. */
 import type { Finding, FindingsResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findAbsentFromPast } from '../../support/past.js';
-import { runCommand } from './command-line.js';
-import { Fleet, type FleetSpec } from './fleet.js';
-import { differingPasts } from './pasts.js';
-import type { Duration } from './time.js';
+import { findAbsentFromPast } from '../../support/past.ts';
+import { runCommand } from './command-line.ts';
+import { Fleet, type FleetSpec } from './fleet.ts';
+import { differingPasts } from './pasts.ts';
+import type { Duration } from './time.ts';
 
 export class Story {
   readonly fleet: Fleet;

@@ -6,7 +6,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import type { Now } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import { EventQueue } from '../../protocol/simulator/src/event-queue.js';
+import { EventQueue } from '../../protocol/simulator/src/event-queue.ts';
 
 export type { Task };
 

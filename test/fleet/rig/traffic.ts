@@ -2,13 +2,13 @@
  * The TCP connections between the made-up services, as the kernels of their machines show them. Each server that a
  * running service uses is one stream of requests. The streams are brought up to date when a node reads them.
  */
-import { debian } from './debian.js';
-import type { Fleet } from './fleet.js';
-import type { TcpSocket } from './kernel-files.js';
-import type { Machine } from './machine.js';
-import type { Service } from './service.js';
-import type { VirtualProcess } from './time.js';
-import { fallbacksInUse } from './visitors.js';
+import { debian } from './debian.ts';
+import type { Fleet } from './fleet.ts';
+import type { TcpSocket } from './kernel-files.ts';
+import type { Machine } from './machine.ts';
+import type { Service } from './service.ts';
+import type { VirtualProcess } from './time.ts';
+import { fallbacksInUse } from './visitors.ts';
 
 /**
  * A pool keeps three connections open. A short connection leaves a trace for a minute, at the end that closes first. A

@@ -1,4 +1,4 @@
-import type { Fleet } from './fleet.js';
+import type { Fleet } from './fleet.ts';
 
 /** Returns the examined services on the path of the open incident, such as `nginx → shop → postgresql`. */
 export function trailOf(fleet: Fleet): string {

@@ -1,8 +1,8 @@
 /** The gossip transport of the fleet. It behaves like QUIC, and measures its links with the real echo protocol. */
 import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificate } from '@starling/gossip';
 import type { LinkReading, LostTime, PacketCount, ProbeResult, ProbeType } from '@starling/runtime';
-import { Echo, increaseOf, isEcho } from '../../../services/network/src/transport/echo.js';
-import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
+import { Echo, increaseOf, isEcho } from '../../../services/network/src/transport/echo.ts';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
 import {
   closedWithoutReason,
   closeReasons,
@@ -11,10 +11,10 @@ import {
   type TransportGauges,
   type TransportListener,
   unanswered,
-} from '../../../services/network/src/transport/transport.js';
-import { maxDatagramBytes, retransmissionMs } from '../../protocol/simulator/src/link-faults.js';
-import type { Machine } from './machine.js';
-import type { VirtualProcess } from './time.js';
+} from '../../../services/network/src/transport/transport.ts';
+import { maxDatagramBytes, retransmissionMs } from '../../protocol/simulator/src/link-faults.ts';
+import type { Machine } from './machine.ts';
+import type { VirtualProcess } from './time.ts';
 
 export const gossipPort = 9_740;
 const latencyMs = 1;

@@ -2,10 +2,10 @@
  * The truth about requests: which services fail their clients, when, and because of which defects. This file reads only
  * the made-up machines, and never a Starling node.
  */
-import type { Fleet } from './fleet.js';
-import type { Machine } from './machine.js';
-import type { Service } from './service.js';
-import type { Duration } from './time.js';
+import type { Fleet } from './fleet.ts';
+import type { Machine } from './machine.ts';
+import type { Service } from './service.ts';
+import type { Duration } from './time.ts';
 
 /**
  * A broken part: a machine (`db-1`), a service (`db-1/redis`), a file system (`db-1:/srv`), or the path from a machine to

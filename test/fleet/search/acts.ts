@@ -1,12 +1,12 @@
 /** Everything that can happen in a scenario: faults, ordinary work, the responses of people, and mishaps of the alerting. */
-import type { Fleet } from '../rig/fleet.js';
-import { damagedContent, type NodeService } from '../rig/node.js';
-import type { Service } from '../rig/service.js';
-import { starve } from '../rig/starvation.js';
-import type { Defect } from '../rig/visitors.js';
-import { clusterActs } from './cluster/acts.js';
-import { partialActs } from './partial/acts.js';
-import { files, hostOf, type System } from './system.js';
+import type { Fleet } from '../rig/fleet.ts';
+import { damagedContent, type NodeService } from '../rig/node.ts';
+import type { Service } from '../rig/service.ts';
+import { starve } from '../rig/starvation.ts';
+import type { Defect } from '../rig/visitors.ts';
+import { clusterActs } from './cluster/acts.ts';
+import { partialActs } from './partial/acts.ts';
+import { files, hostOf, type System } from './system.ts';
 
 export interface Act {
   /** Only a fault may cause a message. */

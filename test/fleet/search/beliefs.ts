@@ -1,9 +1,9 @@
 /** Compares what the webhook and the pager believe to be open with the status of a node, every few seconds of a run. */
 import { type Finding, groupByIncident, raisesAlert } from '@starling/contract';
-import { keyOf } from '../../../services/monitor/src/alerting/notifications/told-counts.js';
-import type { Fleet } from '../rig/fleet.js';
-import type { Delivery, WebhookBody } from '../rig/receivers.js';
-import { Waits } from './waits.js';
+import { keyOf } from '../../../services/monitor/src/alerting/notifications/told-counts.ts';
+import type { Fleet } from '../rig/fleet.ts';
+import type { Delivery, WebhookBody } from '../rig/receivers.ts';
+import { Waits } from './waits.ts';
 
 /** These times count only while the receiver works and a sender runs. */
 export const beliefLimits = {

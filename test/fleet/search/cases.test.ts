@@ -1,7 +1,7 @@
 /** Incidents that were staged on real hosts, and that were once judged wrongly there and in the fleet alike. */
 import { expect, it } from 'vitest';
-import { expectRightAnswers } from './expect.js';
-import { play } from './scenario.js';
+import { expectRightAnswers } from './expect.ts';
+import { play } from './scenario.ts';
 
 const shopLeads = expect.stringMatching(/^Critical: shop is down(?!, (?:probably )?because)/) as string;
 

@@ -1,6 +1,6 @@
 /** Reads the chat as a person does: what does each line say is broken, and whom does it say is affected? */
-import type { Message } from '../rig/fleet.js';
-import type { System } from './system.js';
+import type { Message } from '../rig/fleet.ts';
+import type { System } from './system.ts';
 
 /** What some words of a message refer to. */
 export interface Subject {

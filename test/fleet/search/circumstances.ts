@@ -1,9 +1,9 @@
 /** Rewrites the steps of a scenario for its circumstance (../rig/circumstances.ts). */
-import { pauseMs } from '../rig/circumstances.js';
-import { acts } from './acts.js';
-import { Dice } from './dice.js';
-import type { Scenario, Step } from './scenario.js';
-import { systemOf } from './system.js';
+import { pauseMs } from '../rig/circumstances.ts';
+import { acts } from './acts.ts';
+import { Dice } from './dice.ts';
+import type { Scenario, Step } from './scenario.ts';
+import { systemOf } from './system.ts';
 
 export function underCircumstance(scenario: Scenario): Scenario {
   const dice = new Dice(scenario.seed + 2 ** 29);

@@ -1,7 +1,7 @@
 /** The random choices of the generators. */
 import { seededRandom } from '@starling/gossip';
-import type { ActName } from './acts.js';
-import type { Step } from './scenario.js';
+import type { ActName } from './acts.ts';
+import type { Step } from './scenario.ts';
 
 /** An act with the targets that the act can have. */
 type Choice = readonly [ActName, readonly string[]];

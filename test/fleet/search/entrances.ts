@@ -1,8 +1,8 @@
 /** Takes the typed check of the shop out of a scenario, so that only an entrance sees the visitors fail. */
-import { controller } from '../rig/ingress.js';
-import { Dice } from './dice.js';
-import { limits } from './judge.js';
-import type { Scenario, Step } from './scenario.js';
+import { controller } from '../rig/ingress.ts';
+import { Dice } from './dice.ts';
+import { limits } from './judge.ts';
+import type { Scenario, Step } from './scenario.ts';
 
 export function withEntrances(scenario: Scenario): Scenario {
   const end = scenario.end + (limits.entranceOutageMs - limits.outageMs) / 1_000;

@@ -1,10 +1,10 @@
 /** Turns a seed into a scenario: a system, its standing faults, responses, ordinary work, and up to two real faults. */
-import { beliefLimits } from './beliefs.js';
-import { Dice } from './dice.js';
-import { limits } from './judge.js';
-import { logPartShares } from './logs.js';
-import type { Scenario, Step } from './scenario.js';
-import { blindPartShares, changePartShares, hostOf, partShares, type System, systemOf } from './system.js';
+import { beliefLimits } from './beliefs.ts';
+import { Dice } from './dice.ts';
+import { limits } from './judge.ts';
+import { logPartShares } from './logs.ts';
+import type { Scenario, Step } from './scenario.ts';
+import { blindPartShares, changePartShares, hostOf, partShares, type System, systemOf } from './system.ts';
 
 const starvedShare = 0.1;
 

@@ -1,10 +1,10 @@
 /** The judge must notice each kind of wrong answer. These runs are written by hand, and start no fleet. */
 import { expect, it } from 'vitest';
-import type { Harm } from '../rig/visitors.js';
-import { acts } from './acts.js';
-import { judge, type Verdict } from './judge.js';
-import type { Step } from './scenario.js';
-import { systemOf } from './system.js';
+import type { Harm } from '../rig/visitors.ts';
+import { acts } from './acts.ts';
+import { judge, type Verdict } from './judge.ts';
+import type { Step } from './scenario.ts';
+import { systemOf } from './system.ts';
 
 const end = 600;
 const database = 'host-3/postgresql';

@@ -1,11 +1,11 @@
 /** Compares what the chat received with the truth about a run. Only the last four properties rest on a node's word. */
-import type { Defect, Harm } from '../rig/visitors.js';
-import type { ActName } from './acts.js';
-import { type Lead, readChat, type Statement, type Subject } from './chat.js';
-import { beginsWithHarmlessChange, isTrueLead, leadsToBrokenRelease, namesChange } from './leads.js';
-import { countedDeadlineOf, countedLimits, isBeyondStatedLimits } from './partial/deadline.js';
-import type { Deed, Run } from './scenario.js';
-import { hostOf } from './system.js';
+import type { Defect, Harm } from '../rig/visitors.ts';
+import type { ActName } from './acts.ts';
+import { type Lead, readChat, type Statement, type Subject } from './chat.ts';
+import { beginsWithHarmlessChange, isTrueLead, leadsToBrokenRelease, namesChange } from './leads.ts';
+import { countedDeadlineOf, countedLimits, isBeyondStatedLimits } from './partial/deadline.ts';
+import type { Deed, Run } from './scenario.ts';
+import { hostOf } from './system.ts';
 
 export const limits = {
   /** An outage of a checked service must be told within this time. */

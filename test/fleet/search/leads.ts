@@ -1,9 +1,9 @@
 /** Judges the leads of a message: whether each lead is true, and whether it names what has set a harm off. */
-import type { Defect } from '../rig/visitors.js';
-import type { ActName } from './acts.js';
-import type { Lead, Statement } from './chat.js';
-import type { Deed, Run } from './scenario.js';
-import { files, hostOf, managedFiles, type PlacedService } from './system.js';
+import type { Defect } from '../rig/visitors.ts';
+import type { ActName } from './acts.ts';
+import type { Lead, Statement } from './chat.ts';
+import type { Deed, Run } from './scenario.ts';
+import { files, hostOf, managedFiles, type PlacedService } from './system.ts';
 
 /** Every check and every entrance is probed within this time. */
 const probeIntervalMs = 70_000;

@@ -2,11 +2,11 @@
  * What the services of a scenario log. A service that answers with errors says why, its clients complain more loudly than
  * the service itself, and healthy services may log errors all day.
  */
-import type { MadeUpCluster } from '../rig/cluster.js';
-import type { Fleet } from '../rig/fleet.js';
-import { idOf, outcomeOf, request } from '../rig/visitors.js';
-import { requestTo } from './cluster/truth.js';
-import type { Part } from './system.js';
+import type { MadeUpCluster } from '../rig/cluster.ts';
+import type { Fleet } from '../rig/fleet.ts';
+import { idOf, outcomeOf, request } from '../rig/visitors.ts';
+import { requestTo } from './cluster/truth.ts';
+import type { Part } from './system.ts';
 
 /** Each optional part of the logs, with the share of systems that have the part. */
 export const logPartShares = {

@@ -3,18 +3,18 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { chooseCircumstance } from '../rig/circumstances.js';
-import { clusterScenarioOf } from './cluster/generator.js';
-import { withEntrances } from './entrances.js';
-import { scenarioOf, scenarioWithChangesOf, scenarioWithErrorsOf, scenarioWithMishapsOf } from './generator.js';
-import { judge, properties, type Property, type Verdict } from './judge.js';
-import { replayMonitorSeed, searchMonitorSeeds } from './monitor/command.js';
-import { partialScenarioOf } from './partial/generator.js';
-import { play, type PlayOptions, type Scenario } from './scenario.js';
-import { describeRun, shrink, testOf } from './shrink.js';
-import { namedExceptions, SearchSwitch } from './values/switch.js';
-import { tableOf } from './values/table.js';
-import { type SeedValues, storiesOfSeed, valuesOfSeed } from './values/values.js';
+import { chooseCircumstance } from '../rig/circumstances.ts';
+import { clusterScenarioOf } from './cluster/generator.ts';
+import { withEntrances } from './entrances.ts';
+import { scenarioOf, scenarioWithChangesOf, scenarioWithErrorsOf, scenarioWithMishapsOf } from './generator.ts';
+import { judge, properties, type Property, type Verdict } from './judge.ts';
+import { replayMonitorSeed, searchMonitorSeeds } from './monitor/command.ts';
+import { partialScenarioOf } from './partial/generator.ts';
+import { play, type PlayOptions, type Scenario } from './scenario.ts';
+import { describeRun, shrink, testOf } from './shrink.ts';
+import { namedExceptions, SearchSwitch } from './values/switch.ts';
+import { tableOf } from './values/table.ts';
+import { type SeedValues, storiesOfSeed, valuesOfSeed } from './values/values.ts';
 
 const usage = `Usage: npm run search -- [OPTIONS]
 

@@ -1,6 +1,6 @@
 /** Scenarios in which the search has found an alert that stayed open, or surfaces that disagreed. */
 import { describe, it } from 'vitest';
-import { expectRightAnswers } from './expect.js';
+import { expectRightAnswers } from './expect.ts';
 
 describe('receivers and surfaces agree:', () => {
   it('a sender that has restarted lists a stop that another sender has announced', () =>

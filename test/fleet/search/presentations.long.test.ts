@@ -1,11 +1,11 @@
 /** In the stories of the search, no page, command or message disagrees with another about a title, a time or a change. */
 import { expect, it } from 'vitest';
-import type { Fleet } from '../rig/fleet.js';
-import { clusterScenarioOf } from './cluster/generator.js';
-import { scenarioOf } from './generator.js';
-import { partialScenarioOf } from './partial/generator.js';
-import { comparePresentations } from './presentations.js';
-import { play, type Scenario } from './scenario.js';
+import type { Fleet } from '../rig/fleet.ts';
+import { clusterScenarioOf } from './cluster/generator.ts';
+import { scenarioOf } from './generator.ts';
+import { partialScenarioOf } from './partial/generator.ts';
+import { comparePresentations } from './presentations.ts';
+import { play, type Scenario } from './scenario.ts';
 
 const seedsUpTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 const stories: (readonly [string, number, Scenario])[] = [

@@ -7,11 +7,11 @@ import {
   timeOf,
   type WholeIncident,
 } from '@starling/contract';
-import { attentionOf } from '../../../ui/src/domain/attention.js';
-import { viewOfSnapshot } from '../../../ui/src/domain/network-view.js';
-import { nodeOf, snapshotOf } from '../../../ui/src/domain/sample-network.fixture.js';
-import { runCommand } from '../rig/command-line.js';
-import type { Fleet } from '../rig/fleet.js';
+import { attentionOf } from '../../../ui/src/domain/attention.ts';
+import { viewOfSnapshot } from '../../../ui/src/domain/network-view.ts';
+import { nodeOf, snapshotOf } from '../../../ui/src/domain/sample-network.fixture.ts';
+import { runCommand } from '../rig/command-line.ts';
+import type { Fleet } from '../rig/fleet.ts';
 
 export interface Comparison {
   /** Such as `the title of the report`. */

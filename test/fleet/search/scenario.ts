@@ -1,19 +1,19 @@
 /** A scenario is plain data, so that it can be generated, shrunk, printed and pasted into a test. */
-import { type Circumstance, disturbNodes } from '../rig/circumstances.js';
-import { EndedIncidents } from '../rig/ended-incidents.js';
-import { Fleet, type FleetSpec, type Message } from '../rig/fleet.js';
-import { differingPasts } from '../rig/pasts.js';
-import { type Defect, type Harm, idOf, outcomeOf, Visitors } from '../rig/visitors.js';
-import { type Act, type ActName, acts, serviceOf } from './acts.js';
-import { Beliefs } from './beliefs.js';
-import { underCircumstance } from './circumstances.js';
-import { startCluster } from './cluster/start.js';
-import { outcomesInCluster } from './cluster/truth.js';
-import { Browsing } from './partial/browsing.js';
-import { falseFigures } from './partial/figures.js';
-import { routerOf } from './partial/pages.js';
-import { lastingDisagreements } from './surfaces.js';
-import { fleetSpecOf, hostOf, type Part, type System, systemOf } from './system.js';
+import { type Circumstance, disturbNodes } from '../rig/circumstances.ts';
+import { EndedIncidents } from '../rig/ended-incidents.ts';
+import { Fleet, type FleetSpec, type Message } from '../rig/fleet.ts';
+import { differingPasts } from '../rig/pasts.ts';
+import { type Defect, type Harm, idOf, outcomeOf, Visitors } from '../rig/visitors.ts';
+import { type Act, type ActName, acts, serviceOf } from './acts.ts';
+import { Beliefs } from './beliefs.ts';
+import { underCircumstance } from './circumstances.ts';
+import { startCluster } from './cluster/start.ts';
+import { outcomesInCluster } from './cluster/truth.ts';
+import { Browsing } from './partial/browsing.ts';
+import { falseFigures } from './partial/figures.ts';
+import { routerOf } from './partial/pages.ts';
+import { lastingDisagreements } from './surfaces.ts';
+import { fleetSpecOf, hostOf, type Part, type System, systemOf } from './system.ts';
 
 /** All times of a scenario are in seconds, and count from the end of the warm-up. */
 export interface Step {

@@ -1,9 +1,9 @@
 /** The seeds of the search that take too long for the gate. */
 import { expect, it } from 'vitest';
-import { clusterScenarioOf } from './cluster/generator.js';
-import { expectRightAnswers } from './expect.js';
-import { scenarioOf } from './generator.js';
-import { play } from './scenario.js';
+import { clusterScenarioOf } from './cluster/generator.ts';
+import { expectRightAnswers } from './expect.ts';
+import { scenarioOf } from './generator.ts';
+import { play } from './scenario.ts';
 
 it('a starved machine is not called missing after its node has restarted', async () => {
   const texts = await expectRightAnswers(scenarioOf(22));

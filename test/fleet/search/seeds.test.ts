@@ -1,8 +1,8 @@
 /** A few seeds of the search. `npm run search` tries many more. */
 import { expect, it } from 'vitest';
-import { expectRightAnswers } from './expect.js';
-import { scenarioOf } from './generator.js';
-import { play } from './scenario.js';
+import { expectRightAnswers } from './expect.ts';
+import { scenarioOf } from './generator.ts';
+import { play } from './scenario.ts';
 
 it.each([3, 11])('the chat gets the truth about seed %i', async (seed) => {
   expect(await expectRightAnswers(scenarioOf(seed))).not.toEqual([]);

@@ -1,7 +1,7 @@
 /** Shrinks a failing scenario, and prints it as a test. */
-import { judge, type Property } from './judge.js';
-import { play, type PlayOptions, type Run, type Scenario } from './scenario.js';
-import { systemOf } from './system.js';
+import { judge, type Property } from './judge.ts';
+import { play, type PlayOptions, type Run, type Scenario } from './scenario.ts';
+import { systemOf } from './system.ts';
 
 /** Removes steps, repairs and parts of the system, one at a time, for as long as the property is still violated. */
 export async function shrink(scenario: Scenario, property: Property, options?: PlayOptions): Promise<Scenario> {

@@ -1,7 +1,7 @@
 /** Compares the incidents of the status, the API, Prometheus and the webhook, on every node that runs. */
 import { type Finding, raisesAlert, type WholeIncident } from '@starling/contract';
-import { networkExposition } from '../../../services/telemetry/src/prometheus/network-exposition.js';
-import type { Fleet } from '../rig/fleet.js';
+import { networkExposition } from '../../../services/telemetry/src/prometheus/network-exposition.ts';
+import type { Fleet } from '../rig/fleet.ts';
 
 /** Returns the contradictions that outlast the time in which a victim may recover after its cause. */
 export async function lastingDisagreements(fleet: Fleet): Promise<string[]> {

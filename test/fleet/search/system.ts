@@ -1,11 +1,11 @@
 /** The systems that the search tries: a shop on three or four hosts, with any choice of optional parts. */
-import type { FleetSpec } from '../rig/fleet.js';
-import type { Machine } from '../rig/machine.js';
-import type { ServiceSpec } from '../rig/service.js';
-import { type clusterPartShares, clusterSystemOf } from './cluster/system.js';
-import { type logPartShares, writeJournals } from './logs.js';
-import { Browsing } from './partial/browsing.js';
-import { type BrowsingPart, routerOf } from './partial/pages.js';
+import type { FleetSpec } from '../rig/fleet.ts';
+import type { Machine } from '../rig/machine.ts';
+import type { ServiceSpec } from '../rig/service.ts';
+import { type clusterPartShares, clusterSystemOf } from './cluster/system.ts';
+import { type logPartShares, writeJournals } from './logs.ts';
+import { Browsing } from './partial/browsing.ts';
+import { type BrowsingPart, routerOf } from './partial/pages.ts';
 
 /** Each optional part, with the share of systems that have the part. */
 export const partShares = {

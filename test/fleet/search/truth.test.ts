@@ -1,9 +1,9 @@
 /** The judge relies on the fleet's record of harm, so that record must follow pools, fallback lists and caches. */
 import { expect, it } from 'vitest';
-import { Fleet } from '../rig/fleet.js';
-import { outcomeOf } from '../rig/visitors.js';
-import { serviceOf } from './acts.js';
-import { fleetSpecOf, systemOf } from './system.js';
+import { Fleet } from '../rig/fleet.ts';
+import { outcomeOf } from '../rig/visitors.ts';
+import { serviceOf } from './acts.ts';
+import { fleetSpecOf, systemOf } from './system.ts';
 
 it('visitors are harmed only by defects that redundancy does not cover', async () => {
   const fleet = await Fleet.start(fleetSpecOf(systemOf(['cache', 'fallback-list']), 1));

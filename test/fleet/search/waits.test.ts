@@ -1,9 +1,9 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../support/findings.js';
-import { judge } from './judge.js';
-import { systemOf } from './system.js';
-import { Waits } from './waits.js';
+import { findingOf } from '../../support/findings.ts';
+import { judge } from './judge.ts';
+import { systemOf } from './system.ts';
+import { Waits } from './waits.ts';
 
 const noteOf = (...quietReasons: string[]): Finding => ({ ...findingOf('a', 'missing'), isQuiet: true, quietReasons });
 

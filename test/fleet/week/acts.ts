@@ -1,8 +1,8 @@
 /** Ordinary administration. None of these acts may cause a message. A new harmless case is one more entry. */
-import type { Fleet } from '../rig/fleet.js';
-import { application } from '../rig/layouts.js';
-import { gigabyte, type Machine } from '../rig/machine.js';
-import { siteChecks, trafficOf } from './site.js';
+import type { Fleet } from '../rig/fleet.ts';
+import { application } from '../rig/layouts.ts';
+import { gigabyte, type Machine } from '../rig/machine.ts';
+import { siteChecks, trafficOf } from './site.ts';
 
 export interface Act {
   /** The generator chooses one of these machines. */

@@ -1,11 +1,11 @@
 /** Ordinary work on a Kubernetes cluster, on the public host that watches it, and in a branch. None of these acts may cause a message. */
-import { MadeUpCluster } from '../rig/cluster.js';
-import { Fleet } from '../rig/fleet.js';
-import { controller } from '../rig/ingress.js';
-import { branch, podsOf, publicHost } from '../rig/places.js';
-import { consent } from '../rig/splits.js';
-import { toMs } from '../rig/time.js';
-import type { Act } from './acts.js';
+import { MadeUpCluster } from '../rig/cluster.ts';
+import { Fleet } from '../rig/fleet.ts';
+import { controller } from '../rig/ingress.ts';
+import { branch, podsOf, publicHost } from '../rig/places.ts';
+import { consent } from '../rig/splits.ts';
+import { toMs } from '../rig/time.ts';
+import type { Act } from './acts.ts';
 
 const slowStart = { startTime: '130s', startupMs: 300_000 } as const;
 

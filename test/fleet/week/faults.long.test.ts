@@ -1,9 +1,9 @@
 /** Plants each fault of faults.ts among ordinary administration. STARLING_TEST_FLEET_SEED chooses other acts and times. */
 import { expect, it } from 'vitest';
-import { toMs } from '../rig/time.js';
-import { faults } from './faults.js';
-import { Administration } from './generator.js';
-import { startSite } from './site.js';
+import { toMs } from '../rig/time.ts';
+import { faults } from './faults.ts';
+import { Administration } from './generator.ts';
+import { startSite } from './site.ts';
 
 const seed = Number(process.env['STARLING_TEST_FLEET_SEED'] ?? 1);
 

@@ -1,5 +1,5 @@
 /** Faults that the generator plants among ordinary administration. Each one must cause exactly one message. */
-import type { Fleet } from '../rig/fleet.js';
+import type { Fleet } from '../rig/fleet.ts';
 
 export interface Fault {
   /** The machines on which no act runs meanwhile, because an act would repair the fault or add to it. */

@@ -1,7 +1,7 @@
 /** Runs ordinary administration at random times. The fleet's seed decides the order, the times and the machines. */
-import type { Fleet } from '../rig/fleet.js';
-import { type Duration, epochMs, toMs } from '../rig/time.js';
-import { type Act, acts } from './acts.js';
+import type { Fleet } from '../rig/fleet.ts';
+import { type Duration, epochMs, toMs } from '../rig/time.ts';
+import { type Act, acts } from './acts.ts';
 
 interface PlannedAct {
   readonly name: string;

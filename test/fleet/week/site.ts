@@ -1,10 +1,10 @@
 /** The fleet of the healthy week: the shop with all defaults and an access log, some services without checks, and two jobs. */
-import { Fleet } from '../rig/fleet.js';
-import { scheduleJob } from '../rig/jobs.js';
-import { shop, shopChecks } from '../rig/layouts.js';
-import type { Machine } from '../rig/machine.js';
-import { countRequests, type SiteTraffic } from '../rig/router.js';
-import type { ServiceSpec } from '../rig/service.js';
+import { Fleet } from '../rig/fleet.ts';
+import { scheduleJob } from '../rig/jobs.ts';
+import { shop, shopChecks } from '../rig/layouts.ts';
+import type { Machine } from '../rig/machine.ts';
+import { countRequests, type SiteTraffic } from '../rig/router.ts';
+import type { ServiceSpec } from '../rig/service.ts';
 
 const mailer: ServiceSpec = {
   name: 'mailer',

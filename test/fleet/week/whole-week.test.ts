@@ -1,9 +1,9 @@
 /** The whole healthy week. The nodes sleep between the acts. STARLING_TEST_FLEET_SEED chooses other times and machines. */
 import { expect, it } from 'vitest';
-import { skipCalmTime } from '../rig/calm-time.js';
-import { toMs } from '../rig/time.js';
-import { Administration } from './generator.js';
-import { startSite } from './site.js';
+import { skipCalmTime } from '../rig/calm-time.ts';
+import { toMs } from '../rig/time.ts';
+import { Administration } from './generator.ts';
+import { startSite } from './site.ts';
 
 const seed = Number(process.env['STARLING_TEST_FLEET_SEED'] ?? 1);
 

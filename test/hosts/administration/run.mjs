@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { fail, root } from '../../../services/cli/setup.mjs';
+import { fail, root } from '../../../scripts/setup.ts';
 import { rounds } from './cases.mjs';
 
 /** @typedef {import('./cases.mjs').Case} Case */

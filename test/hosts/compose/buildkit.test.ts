@@ -6,13 +6,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findProgram, isInstalled } from '../../support/installed.mjs';
-import { ntfyOrigin } from '../../support/ntfy.js';
-import { composeLine, readmeLine } from '../../support/readme-commands.js';
-import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
-import { hostAddress, Site } from '../stack/site.js';
-import { startNtfy } from './chat.js';
-import { Engine } from './engine.js';
-import { prepareCheckout } from './images.js';
+import { ntfyOrigin } from '../../support/ntfy.ts';
+import { composeLine, readmeLine } from '../../support/readme-commands.ts';
+import { canMakeNamespaces } from '../incidents/fleet/namespace.ts';
+import { hostAddress, Site } from '../stack/site.ts';
+import { startNtfy } from './chat.ts';
+import { Engine } from './engine.ts';
+import { prepareCheckout } from './images.ts';
 
 const canRun = canMakeNamespaces && ['dockerd', 'docker-compose', 'docker-buildx', 'ntfy'].every(isInstalled);
 

@@ -1,5 +1,5 @@
-import { ntfyCommand, ntfyMessagesUrl, readNtfyMessages } from '../../support/ntfy.js';
-import { hostAddress, type Site } from '../stack/site.js';
+import { ntfyCommand, ntfyMessagesUrl, readNtfyMessages } from '../../support/ntfy.ts';
+import { hostAddress, type Site } from '../stack/site.ts';
 
 /** Starts ntfy on a test host. Returns a function that reads all messages so far. */
 export function startNtfy(site: Site, host: number): () => Promise<string> {

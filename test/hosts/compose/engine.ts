@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Namespace } from '../incidents/fleet/namespace.js';
-import type { Site } from '../stack/site.js';
-import { eventually } from '../../support/eventually.js';
+import type { Namespace } from '../incidents/fleet/namespace.ts';
+import type { Site } from '../stack/site.ts';
+import { eventually } from '../../support/eventually.ts';
 
 export class Engine {
   readonly folder: string;

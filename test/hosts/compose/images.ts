@@ -4,7 +4,7 @@ import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { findProgram } from '../../support/installed.mjs';
-import type { Engine } from './engine.js';
+import type { Engine } from './engine.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 
@@ -19,7 +19,7 @@ export async function buildImages(engine: Engine): Promise<void> {
   await engine.run(`
     mkdir context; cp Dockerfile context
     (cd "${root}"; tar -c package.json services/*/package.json services/*/dist/bundle* services/*/dist/code-cache \\
-      services/runtime/dist/open-files.js services/cli/setup.mjs services/cli/bin services/cli/packaging ui/dist ${quic}) | tar -x -C context
+      services/cli/bin services/cli/packaging ui/dist ${quic}) | tar -x -C context
     for target in node ui; do docker build -q --target $target -t starling-$target context; done`);
 }
 

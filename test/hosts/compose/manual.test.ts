@@ -2,12 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { InstallPage } from '../../support/install-page.js';
-import { ntfyOrigin } from '../../support/ntfy.js';
-import { hostAddress, Site } from '../stack/site.js';
-import { startNtfy } from './chat.js';
-import { Engine } from './engine.js';
-import { buildImages } from './images.js';
+import { InstallPage } from '../../support/install-page.ts';
+import { ntfyOrigin } from '../../support/ntfy.ts';
+import { hostAddress, Site } from '../stack/site.ts';
+import { startNtfy } from './chat.ts';
+import { Engine } from './engine.ts';
+import { buildImages } from './images.ts';
 
 const poll = { timeout: 180_000, interval: 2_000 };
 

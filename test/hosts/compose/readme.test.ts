@@ -1,15 +1,15 @@
 /** The README's own line starts Starling from compose.yaml on a real Docker engine. Only the address of ntfy is replaced. */
 import { expect, it } from 'vitest';
 import { isInstalled } from '../../support/installed.mjs';
-import { ntfyOrigin } from '../../support/ntfy.js';
-import { printed } from '../../support/printed-commands.js';
-import { composeLine, readmeLine } from '../../support/readme-commands.js';
-import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
-import { hostAddress, Site } from '../stack/site.js';
-import { startNtfy } from './chat.js';
-import { Engine } from './engine.js';
-import { buildImages } from './images.js';
-import { makeShopImage, Shop } from './shop.js';
+import { ntfyOrigin } from '../../support/ntfy.ts';
+import { printed } from '../../support/printed-commands.ts';
+import { composeLine, readmeLine } from '../../support/readme-commands.ts';
+import { canMakeNamespaces } from '../incidents/fleet/namespace.ts';
+import { hostAddress, Site } from '../stack/site.ts';
+import { startNtfy } from './chat.ts';
+import { Engine } from './engine.ts';
+import { buildImages } from './images.ts';
+import { makeShopImage, Shop } from './shop.ts';
 
 const canRun = canMakeNamespaces && ['dockerd', 'docker-compose', 'ntfy'].every(isInstalled);
 

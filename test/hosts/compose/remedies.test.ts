@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { exampleReceiver } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findProgram, isInstalled } from '../../support/installed.mjs';
-import { printed, stepsIn } from '../../support/printed-commands.js';
-import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
-import { Site } from '../stack/site.js';
-import { Engine } from './engine.js';
-import { buildImages } from './images.js';
+import { printed, stepsIn } from '../../support/printed-commands.ts';
+import { canMakeNamespaces } from '../incidents/fleet/namespace.ts';
+import { Site } from '../stack/site.ts';
+import { Engine } from './engine.ts';
+import { buildImages } from './images.ts';
 
 const canRun = canMakeNamespaces && ['dockerd', 'docker-compose', 'caddy', 'nginx'].every(isInstalled);
 const caddySite = ':80 {\n  reverse_proxy web:8000\n}\n';

@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ChangesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { hostAddress, outside, Site } from '../stack/site.js';
-import { Engine } from './engine.js';
-import { makeShopImage, Shop } from './shop.js';
+import { hostAddress, outside, Site } from '../stack/site.ts';
+import { Engine } from './engine.ts';
+import { makeShopImage, Shop } from './shop.ts';
 
 const learningMs = 240_000;
 /** This is longer than every delay of a finding about a container. */

@@ -1,7 +1,7 @@
 /** A Compose project of HAProxy, an application and Redis. Only the proxy has a published port. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Engine } from './engine.js';
+import type { Engine } from './engine.ts';
 
 const application = `
   const net = require('net');

@@ -2,14 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Site } from '../stack/site.js';
-import { eventually } from '../../support/eventually.js';
-import { recordFigure } from '../../support/figures.js';
-import { expectAdditionsIn, printed, printedEdits } from '../../support/printed-commands.js';
-import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
-import { Engine } from './engine.js';
-import { buildImages } from './images.js';
-import { makeShopImage, Shop } from './shop.js';
+import { Site } from '../stack/site.ts';
+import { eventually } from '../../support/eventually.ts';
+import { recordFigure } from '../../support/figures.ts';
+import { expectAdditionsIn, printed, printedEdits } from '../../support/printed-commands.ts';
+import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.ts';
+import { Engine } from './engine.ts';
+import { buildImages } from './images.ts';
+import { makeShopImage, Shop } from './shop.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const program = join(root, 'services', 'cli', 'bin', 'starling.mjs');

@@ -1,12 +1,12 @@
 /** Runs the proposed commands with real Compose. The test follows the engine and probes the site in place of a node. */
 import { expect, it } from 'vitest';
-import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
-import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
-import { enginePaths, parseContainers } from '../../../services/telemetry/src/machine/engine-api.js';
-import { eventually } from '../../support/eventually.js';
-import { changesOfJournal, ProbeLog, waysBackOf } from '../../support/ways-back.js';
-import { Site } from '../stack/site.js';
-import { Engine } from './engine.js';
+import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.ts';
+import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.ts';
+import { enginePaths, parseContainers } from '../../../services/telemetry/src/machine/engine-api.ts';
+import { eventually } from '../../support/eventually.ts';
+import { changesOfJournal, ProbeLog, waysBackOf } from '../../support/ways-back.ts';
+import { Site } from '../stack/site.ts';
+import { Engine } from './engine.ts';
 
 const imageOf = (release: number): string => `registry.example/shop-team/storefront:${String(release).repeat(40)}`;
 

@@ -3,11 +3,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { enginePaths } from '../../../services/telemetry/src/machine/engine-api.js';
-import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.js';
-import { Site } from '../stack/site.js';
-import { Engine } from './engine.js';
-import { makeShopImage, Shop } from './shop.js';
+import { enginePaths } from '../../../services/telemetry/src/machine/engine-api.ts';
+import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.ts';
+import { Site } from '../stack/site.ts';
+import { Engine } from './engine.ts';
+import { makeShopImage, Shop } from './shop.ts';
 
 /** These fields would only make the file longer. */
 const unused =

@@ -1,6 +1,6 @@
 /** Makes a stack from a table of cases, which the script of a rig stages by their names. */
-import { ShellRig } from './shell-rig.js';
-import type { Case, Circumstance, FaultGroup, Page, Stack } from './stack.js';
+import { ShellRig } from './shell-rig.ts';
+import type { Case, Circumstance, FaultGroup, Page, Stack } from './stack.ts';
 
 /** The patterns are regular expressions, in which `#` stands for the number of the site, and `##` for that number with two digits. */
 export interface Row {

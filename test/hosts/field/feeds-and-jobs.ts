@@ -3,8 +3,8 @@
  * Each fault names its source. A model read a "report" as an excerpt. A "summary" is a third party's account, whose
  * original was not read.
  */
-import { defineStack, hostPackages, pageAndForm } from './define-stack.js';
-import { control } from './stack.js';
+import { defineStack, hostPackages, pageAndForm } from './define-stack.ts';
+import { control } from './stack.ts';
 
 const onHostOfSite = (names: string): string => String.raw`^(?=.*\b(?:web|db)-#\b).*\b(?:${names})`;
 const apache = onHostOfSite('apache|port 8000');

@@ -1,6 +1,6 @@
 /** The cases of the three stacks whose programs this project did not write. The script of each rig stages a case by its name. */
-import { defineStack, hostPackages, pageAndForm } from './define-stack.js';
-import { control } from './stack.js';
+import { defineStack, hostPackages, pageAndForm } from './define-stack.ts';
+import { control } from './stack.ts';
 
 const blogPages = pageAndForm('?p=1', '', 's=hello');
 const wikiPages = pageAndForm('?title=Main_Page&action=history', '?title=Special:Search', 'search=main');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { faresAsIntended, harmOf, type Visit } from './harm.js';
+import { faresAsIntended, harmOf, type Visit } from './harm.ts';
 
 type Answer = Partial<Pick<Visit, 'status' | 'durationMs'>>;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { compose, kubernetes, sites } from './foreign-stacks.js';
-import type { Extent } from './harm.js';
-import { judge, type Judgement, readStatements } from './judge.js';
-import { type CaseResult, describeGroups, describeScore } from './score.js';
-import type { Stack } from './stack.js';
+import { compose, kubernetes, sites } from './foreign-stacks.ts';
+import type { Extent } from './harm.ts';
+import { judge, type Judgement, readStatements } from './judge.ts';
+import { type CaseResult, describeGroups, describeScore } from './score.ts';
+import type { Stack } from './stack.ts';
 
 /** Judges these messages, which arrive a second apart, for a case on site 1. */
 function judgeCase(stack: Stack, name: string, ...texts: string[]): Judgement {

@@ -4,14 +4,14 @@ import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'no
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { tickets, webmail } from './webmail-and-tickets.js';
-import { compose, kubernetes, sites } from './foreign-stacks.js';
-import { describeGroups, describeRun, describeScore, type RunResult } from './score.js';
-import { feeds, jobs } from './feeds-and-jobs.js';
-import { shop } from './shop-stack.js';
-import { type Case, control, type Group, type Mode, type Settings, type Stack } from './stack.js';
-import { records, talk } from './talk-and-records.js';
-import { Trial } from './trial.js';
+import { tickets, webmail } from './webmail-and-tickets.ts';
+import { compose, kubernetes, sites } from './foreign-stacks.ts';
+import { describeGroups, describeRun, describeScore, type RunResult } from './score.ts';
+import { feeds, jobs } from './feeds-and-jobs.ts';
+import { shop } from './shop-stack.ts';
+import { type Case, control, type Group, type Mode, type Settings, type Stack } from './stack.ts';
+import { records, talk } from './talk-and-records.ts';
+import { Trial } from './trial.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const stacks: Readonly<Record<string, Stack>> = {
@@ -134,7 +134,7 @@ async function runGroup(
 }
 
 /** Returns the exit code: 1 if a case could not be staged, and otherwise 0, whatever the score is. */
-export async function main(args: string[]): Promise<number> {
+async function main(args: string[]): Promise<number> {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean' } as const;
   const { values } = parseArgs({
@@ -198,4 +198,11 @@ export async function main(args: string[]): Promise<number> {
   }
   console.log(`\n${scores.join('\n')}`);
   return areAllStaged ? 0 : 1;
+}
+
+try {
+  process.exit(await main(process.argv.slice(2)));
+} catch (error) {
+  console.error((error as Error).message);
+  process.exit(2);
 }

@@ -1,7 +1,7 @@
 /** Words the results of the field trial. */
-import type { Harm } from './harm.js';
-import type { Judgement, Statement, Verdict } from './judge.js';
-import { control, type FaultGroup, faultGroups } from './stack.js';
+import type { Harm } from './harm.ts';
+import type { Judgement, Statement, Verdict } from './judge.ts';
+import { control, type FaultGroup, faultGroups } from './stack.ts';
 
 export interface CaseResult extends Judgement {
   readonly name: string;

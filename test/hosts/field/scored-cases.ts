@@ -5,7 +5,7 @@
  * The circumstances were drawn by sorting each stack's faults by the SHA-256 of "fifth-blind:NAME". The first faults
  * of `talk` got early, twice, twice and restarted. The first faults of `records` got early, replaced and replaced.
  */
-import type { Row } from './define-stack.js';
+import type { Row } from './define-stack.ts';
 
 const shape = 'site';
 const withDump = 'with-dump';

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn, spawnSync, type StdioOptions } from 'node:chi
 import * as fs from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Address, Rig, Settings } from './stack.js';
+import type { Address, Rig, Settings } from './stack.ts';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-field');
 /** All test hosts share the CPUs, the memory and the disk of the real machine, and reach no name server. */

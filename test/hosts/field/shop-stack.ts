@@ -2,9 +2,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Fault, faultGroups, type Part } from '../stack/faults.js';
-import { basePorts, Shop, startSharedParts, startTraffic } from '../stack/shop.js';
-import { hostAddress, outside, Site, type Unit } from '../stack/site.js';
+import { type Fault, faultGroups, type Part } from '../stack/faults.ts';
+import { basePorts, Shop, startSharedParts, startTraffic } from '../stack/shop.ts';
+import { hostAddress, outside, Site, type Unit } from '../stack/site.ts';
 import {
   type Address,
   type Case,
@@ -14,7 +14,7 @@ import {
   type Rig,
   type Settings,
   type Stack,
-} from './stack.js';
+} from './stack.ts';
 
 type Faults = Readonly<Record<string, Fault>>;
 

@@ -1,6 +1,6 @@
 /** What the trial needs from each stack. */
 import type { ChildProcess } from 'node:child_process';
-import type { Expectation } from './judge.js';
+import type { Expectation } from './judge.ts';
 
 /** With `busy`, logs are on, and each site gets 50 requests a second. */
 export type Mode = 'default' | 'logs' | 'busy';

@@ -3,10 +3,10 @@
  * Each fault names the source of its mechanism. A model read a "report" as an excerpt. A "summary" is an entry of
  * https://github.com/danluu/post-mortems, whose original was not read.
  */
-import { defineStack, hostPackages } from './define-stack.js';
-import * as scored from './scored-cases.js';
-import * as further from './further-cases.js';
-import { control, type Page } from './stack.js';
+import { defineStack, hostPackages } from './define-stack.ts';
+import * as scored from './scored-cases.ts';
+import * as further from './further-cases.ts';
+import { control, type Page } from './stack.ts';
 
 const times = { learningMs: 330_000, observedMs: 300_000 };
 const imagePackages = { ...hostPackages, gcc: '/usr/bin/gcc' };

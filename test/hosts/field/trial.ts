@@ -4,10 +4,10 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { faresAsIntended, harmOf, type Visit } from './harm.js';
-import { judge, type Message, readStatements, type Statement } from './judge.js';
-import type { CaseResult, RunResult } from './score.js';
-import type { Address, Case, Circumstance, Page, Rig, Settings, Stack } from './stack.js';
+import { faresAsIntended, harmOf, type Visit } from './harm.ts';
+import { judge, type Message, readStatements, type Statement } from './judge.ts';
+import type { CaseResult, RunResult } from './score.ts';
+import type { Address, Case, Circumstance, Page, Rig, Settings, Stack } from './stack.ts';
 
 /**
  * The nodes see this much healthy traffic before the first fault. The time is fixed, because a request for the learned

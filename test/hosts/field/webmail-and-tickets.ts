@@ -2,8 +2,8 @@
  * Two stacks with blindly chosen faults (docs/develop/field-trial.md). A row without a cause is ordinary work.
  * Each fault names its source, which a model read as an excerpt or a summary.
  */
-import { defineStack, hostPackages, pageAndForm } from './define-stack.js';
-import { control } from './stack.js';
+import { defineStack, hostPackages, pageAndForm } from './define-stack.ts';
+import { control } from './stack.ts';
 
 const onHostOfSite = (service: string): string => String.raw`^(?=.*\b(?:web|mail)-#\b).*\b(?:${service})`;
 const dovecot = onHostOfSite('dovecot|port 993');

@@ -1,8 +1,8 @@
 import { expect, onTestFinished } from 'vitest';
-import { flappingLimits } from '../../../services/monitor/src/members/presence/flapping.js';
-import { eventually } from '../../support/eventually.js';
-import { TestHosts, incident } from './fleet/fleet.js';
-import { Namespace } from './fleet/namespace.js';
+import { flappingLimits } from '../../../services/monitor/src/members/presence/flapping.ts';
+import { eventually } from '../../support/eventually.ts';
+import { TestHosts, incident } from './fleet/fleet.ts';
+import { Namespace } from './fleet/namespace.ts';
 
 incident(
   'a host whose IP address another device has taken is missing, and counts the outage when it returns',

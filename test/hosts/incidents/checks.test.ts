@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { isInstalled } from '../../support/installed.mjs';
-import { canMakeNamespaces } from './fleet/namespace.js';
-import { startNginx } from './fleet/nginx.js';
-import { startPolicyFleet } from './fleet/policy.js';
+import { canMakeNamespaces } from './fleet/namespace.ts';
+import { startNginx } from './fleet/nginx.ts';
+import { startPolicyFleet } from './fleet/policy.ts';
 
 const hub = '198.18.0.254';
 const dayMs = 86_400_000;

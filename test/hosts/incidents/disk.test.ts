@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect } from 'vitest';
-import { TestHosts, incident } from './fleet/fleet.js';
+import { TestHosts, incident } from './fleet/fleet.ts';
 
 /** The node keeps its state on /srv, so `state-unsaved` is a victim if the node writes while that disk is full. */
 const isUnsavedVictim = ({ cause, role }: Finding) => cause === 'state-unsaved' && role === 'affected';

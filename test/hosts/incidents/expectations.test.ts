@@ -5,11 +5,11 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExpectationsResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
-import { eventually } from '../../support/eventually.js';
+import { eventually } from '../../support/eventually.ts';
 import { findProgram, isInstalled } from '../../support/installed.mjs';
-import { TestHosts, incident } from './fleet/fleet.js';
-import type { Host } from './fleet/host.js';
-import { nextEvent } from './fleet/namespace.js';
+import { TestHosts, incident } from './fleet/fleet.ts';
+import type { Host } from './fleet/host.ts';
+import { nextEvent } from './fleet/namespace.ts';
 
 const deadlineMs = 60_000;
 

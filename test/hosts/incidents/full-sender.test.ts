@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { describe, expect } from 'vitest';
-import { TestHosts, incident } from './fleet/fleet.js';
+import { TestHosts, incident } from './fleet/fleet.ts';
 
 describe('the only sender, whose own disk is full,', () => {
   incident('repeats no message after a crash, and sends the end that it has not seen', async () => {

@@ -1,6 +1,6 @@
 import { paths, type PeersResponse } from '@starling/contract';
-import { eventually } from '../../support/eventually.js';
-import { TestHosts, incident } from './fleet/fleet.js';
+import { eventually } from '../../support/eventually.ts';
+import { TestHosts, incident } from './fleet/fleet.ts';
 
 incident('nodes that restart after their only seed has died find each other again', async () => {
   const settings = { STARLING_SEEDS: '198.18.0.3:9740' };

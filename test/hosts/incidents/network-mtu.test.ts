@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { incident } from './fleet/fleet.js';
-import { dropBetween, packets, startNetwork, stopDropping } from './fleet/network-faults.js';
-import { expectIncident } from './fleet/network-incident.js';
+import { incident } from './fleet/fleet.ts';
+import { dropBetween, packets, startNetwork, stopDropping } from './fleet/network-faults.ts';
+import { expectIncident } from './fleet/network-incident.ts';
 
 incident('a small MTU is one message', async () => {
   const fleet = await startNetwork({ hosts: 4 });

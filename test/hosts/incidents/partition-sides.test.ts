@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type GatewayStatus, paths, type PeersResponse } from '@starling/contract';
 import { expect } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { TestHosts, incident } from './fleet/fleet.js';
-import { dropBetween, packets, zoneOf } from './fleet/network-faults.js';
+import { eventually } from '../../support/eventually.ts';
+import { TestHosts, incident } from './fleet/fleet.ts';
+import { dropBetween, packets, zoneOf } from './fleet/network-faults.ts';
 
 incident(
   'the gateway shows a death and a full disk beyond a partition, and leaves only a node that has failed',

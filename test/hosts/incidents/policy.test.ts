@@ -1,10 +1,10 @@
 import type { PeersResponse, RulesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { released, setup as buildRelease } from '../../processes/compatibility/released-build.js';
-import { isInHistory, lastRelease } from '../../processes/compatibility/releases.js';
-import type { Host } from './fleet/host.js';
-import { canMakeNamespaces } from './fleet/namespace.js';
-import { startPolicyFleet } from './fleet/policy.js';
+import { released, setup as buildRelease } from '../../processes/compatibility/released-build.ts';
+import { isInHistory, lastRelease } from '../../processes/compatibility/releases.ts';
+import type { Host } from './fleet/host.ts';
+import { canMakeNamespaces } from './fleet/namespace.ts';
+import { startPolicyFleet } from './fleet/policy.ts';
 
 const poll = { timeout: 90_000, interval: 250 };
 

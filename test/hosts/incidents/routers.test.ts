@@ -1,8 +1,8 @@
 import { expect, onTestFinished } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { incident } from './fleet/fleet.js';
-import type { Host } from './fleet/host.js';
-import { Internet } from './fleet/internet.js';
+import { eventually } from '../../support/eventually.ts';
+import { incident } from './fleet/fleet.ts';
+import type { Host } from './fleet/host.ts';
+import { Internet } from './fleet/internet.ts';
 
 incident('neighbours meet behind real routers, and shops with equal ranges at one carrier stay apart', async () => {
   const internet = await Internet.open();

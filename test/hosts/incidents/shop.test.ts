@@ -4,12 +4,12 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GraphResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
-import { eventually } from '../../support/eventually.js';
+import { eventually } from '../../support/eventually.ts';
 import { findProgram, isInstalled } from '../../support/installed.mjs';
-import { runsEverything } from '../../support/repetitions.js';
-import { type TestHosts, incident } from './fleet/fleet.js';
-import type { Host } from './fleet/host.js';
-import { startPolicyFleet } from './fleet/policy.js';
+import { runsEverything } from '../../support/repetitions.ts';
+import { type TestHosts, incident } from './fleet/fleet.ts';
+import type { Host } from './fleet/host.ts';
+import { startPolicyFleet } from './fleet/policy.ts';
 
 const deadlineMs = 90_000;
 const addressOf = (host: number): string => `198.18.0.${host}`;

@@ -4,9 +4,9 @@
  */
 import type { NodeSummary } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { kubectl, run } from './support/kubectl.js';
-import { asPod } from './support/pod-token.js';
-import { type Forward, portForward } from './support/port-forward.js';
+import { kubectl, run } from './support/kubectl.ts';
+import { asPod } from './support/pod-token.ts';
+import { type Forward, portForward } from './support/port-forward.ts';
 import {
   createNamespace,
   expectNoFailure,
@@ -18,9 +18,9 @@ import {
   removeNamespace,
   waitForRollout,
   waitForNetwork,
-} from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
-import { allEvents, allNodes } from './support/visualizer.js';
+} from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
+import { allEvents, allNodes } from './support/visualizer.ts';
 
 const namespace = 'starling-absence';
 const nodes = 4;

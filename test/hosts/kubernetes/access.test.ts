@@ -1,12 +1,12 @@
 /** One release goes down through the levels of access, with at most one node. */
 import type { GraphResponse, WorkloadsResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { helm, httpGet, kubectl, nodePods, run } from './support/kubectl.js';
-import { machinesSkipReason } from './support/machines.js';
-import { portForward } from './support/port-forward.js';
-import { createNamespace, install, release, removeNamespace, upgrade, waitForRollout } from './support/release.js';
-import { stageUnusualSockets } from './support/unusual-sockets.js';
-import { waitUntil } from './support/wait-until.js';
+import { helm, httpGet, kubectl, nodePods, run } from './support/kubectl.ts';
+import { machinesSkipReason } from './support/machines.ts';
+import { portForward } from './support/port-forward.ts';
+import { createNamespace, install, release, removeNamespace, upgrade, waitForRollout } from './support/release.ts';
+import { stageUnusualSockets } from './support/unusual-sockets.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-access';
 const team = 'access-team';

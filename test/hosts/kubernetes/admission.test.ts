@@ -1,9 +1,9 @@
 /** An attacker in a pod requests certificates: the admission policies refuse all but the pod's own certificate. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { manifestOf } from '../../../services/network/src/certificates/request/submission.js';
-import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.js';
-import { kubectl, nodePods, run } from './support/kubectl.js';
-import { asPod, type ApiCallResult, type Call } from './support/pod-token.js';
+import { manifestOf } from '../../../services/network/src/certificates/request/submission.ts';
+import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.ts';
+import { kubectl, nodePods, run } from './support/kubectl.ts';
+import { asPod, type ApiCallResult, type Call } from './support/pod-token.ts';
 import {
   createNamespace,
   install,
@@ -11,7 +11,7 @@ import {
   removeNamespace,
   waitForRollout,
   waitForNetwork,
-} from './support/release.js';
+} from './support/release.ts';
 
 const namespace = 'starling-admission';
 const collection = `/apis/cert-manager.io/v1/namespaces/${namespace}/certificaterequests`;

@@ -1,8 +1,8 @@
 /** Rotation of the root while nodes run. */
 import type { NodeDetail } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Installation } from './support/installation.js';
-import { kubectl } from './support/kubectl.js';
+import { Installation } from './support/installation.ts';
+import { kubectl } from './support/kubectl.ts';
 import {
   expectNoFailure,
   release,
@@ -10,9 +10,9 @@ import {
   waitForRollout,
   upgrade,
   waitForNetwork,
-} from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
-import { aliveNodes } from './support/visualizer.js';
+} from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
+import { aliveNodes } from './support/visualizer.ts';
 
 const namespace = 'starling-certificates';
 const nodes = 3;

@@ -1,10 +1,10 @@
 /** This story disturbs the whole cluster, so it runs alone. test/fleet/managed-cluster.test.ts has the story in virtual time. */
 import type { NodesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { stopDeployments } from './support/cluster-faults.js';
-import { kubectl } from './support/kubectl.js';
-import { assignments, release } from './support/release.js';
-import { StoryRelease, titlesOf } from './support/story-release.js';
+import { stopDeployments } from './support/cluster-faults.ts';
+import { kubectl } from './support/kubectl.ts';
+import { assignments, release } from './support/release.ts';
+import { StoryRelease, titlesOf } from './support/story-release.ts';
 
 it(
   'certificates that cert-manager does not renew are one incident, before and after they expire',

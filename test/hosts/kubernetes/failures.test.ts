@@ -1,9 +1,9 @@
 /** Failures are visible where an operator looks: in the output of helm, the readiness of a pod and the state of its container. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { type CertificateRequest, kubectl, terminationMessage, list, nodePods } from './support/kubectl.js';
-import { portForward } from './support/port-forward.js';
-import { createNamespace, install, release, removeNamespace } from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
+import { type CertificateRequest, kubectl, terminationMessage, list, nodePods } from './support/kubectl.ts';
+import { portForward } from './support/port-forward.ts';
+import { createNamespace, install, release, removeNamespace } from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-failures';
 

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { Finding, GraphResponse, NodesResponse, WorkloadsResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { browserSkipReason } from '../../processes/ui/browser.js';
+import { browserSkipReason } from '../../processes/ui/browser.ts';
 import {
   type ApplicationFault,
   applicationFaults,
@@ -14,9 +14,9 @@ import {
   inApplication,
   server,
   startApplications,
-} from './support/applications.js';
-import { expectChartedApplications } from './support/application-metrics.js';
-import { type Chat, openChat } from './support/chat.js';
+} from './support/applications.ts';
+import { expectChartedApplications } from './support/application-metrics.ts';
+import { type Chat, openChat } from './support/chat.ts';
 import {
   blockApiServer,
   bypassKubeProxy,
@@ -29,16 +29,16 @@ import {
   stopDeployments,
   stopForwarding,
   useUpPodAddresses,
-} from './support/cluster-faults.js';
-import { chart, helm, kubectl, type Pod, podOnMachine, run } from './support/kubectl.js';
-import { lane } from './support/lane.js';
-import { apply, machine, machinesSkipReason, shopDeployment, shellOn, shopPod } from './support/machines.js';
-import { type Forward, portForward } from './support/port-forward.js';
-import { release, removeNamespace, waitForRollout } from './support/release.js';
-import { expectReadableReport } from './support/report.js';
-import { expectDeclaredSites } from './support/sites.js';
-import { expectOutagesOfTeams, removeTeams, startTeams, type Team, teamRoutes, teams } from './support/teams.js';
-import { waitUntil } from './support/wait-until.js';
+} from './support/cluster-faults.ts';
+import { chart, helm, kubectl, type Pod, podOnMachine, run } from './support/kubectl.ts';
+import { lane } from './support/lane.ts';
+import { apply, machine, machinesSkipReason, shopDeployment, shellOn, shopPod } from './support/machines.ts';
+import { type Forward, portForward } from './support/port-forward.ts';
+import { release, removeNamespace, waitForRollout } from './support/release.ts';
+import { expectReadableReport } from './support/report.ts';
+import { expectDeclaredSites } from './support/sites.ts';
+import { expectOutagesOfTeams, removeTeams, startTeams, type Team, teamRoutes, teams } from './support/teams.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-health';
 const isAlone = process.env['STARLING_TEST_ALONE'] === 'true';

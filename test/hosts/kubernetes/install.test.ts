@@ -6,9 +6,9 @@ import { createHash, X509Certificate } from 'node:crypto';
 import type { CertificateInfo, NodeResponse } from '@starling/contract';
 import { limits } from '@starling/gossip';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type CertificateRequest, isReady, kubectl, list, nodePods, type Pod, type Secret } from './support/kubectl.js';
-import { type Forward, portForward } from './support/port-forward.js';
-import { alertsOf, rulesOf, scrapeTargetsOf, monitoringSkipReason } from './support/prometheus.js';
+import { type CertificateRequest, isReady, kubectl, list, nodePods, type Pod, type Secret } from './support/kubectl.ts';
+import { type Forward, portForward } from './support/port-forward.ts';
+import { alertsOf, rulesOf, scrapeTargetsOf, monitoringSkipReason } from './support/prometheus.ts';
 import {
   createNamespace,
   expectNoFailure,
@@ -21,12 +21,12 @@ import {
   waitForRollout,
   nodesSeenBy,
   waitForNetwork,
-} from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
-import { NetworkWatch } from './support/watch.js';
-import { recordFigure } from '../../support/figures.js';
-import { desktop, expectReadable } from '../../processes/ui/accessibility.js';
-import { browserSkipReason, launchBrowser } from '../../processes/ui/browser.js';
+} from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
+import { NetworkWatch } from './support/watch.ts';
+import { recordFigure } from '../../support/figures.ts';
+import { desktop, expectReadable } from '../../processes/ui/accessibility.ts';
+import { browserSkipReason, launchBrowser } from '../../processes/ui/browser.ts';
 
 const namespace = 'starling-install';
 const nodes = 5;

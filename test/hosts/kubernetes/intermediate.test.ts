@@ -1,7 +1,7 @@
 /** The chart under a platform's issuer, which is an intermediate below a root of its own. */
 import { afterAll, beforeAll, it } from 'vitest';
-import { createTestAuthority } from '../../support/authority.js';
-import { httpGet, kubectl, run } from './support/kubectl.js';
+import { createTestAuthority } from '../../support/authority.ts';
+import { httpGet, kubectl, run } from './support/kubectl.ts';
 import {
   createNamespace,
   expectNoFailure,
@@ -11,8 +11,8 @@ import {
   removeNamespace,
   waitForNetwork,
   waitForRollout,
-} from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
+} from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-intermediate';
 const nodes = 2;

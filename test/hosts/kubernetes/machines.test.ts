@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding, NodesResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Chat, openChat } from './support/chat.js';
-import { chart, helm, isReady, kubectl, podOnMachine, root, run } from './support/kubectl.js';
-import { lane } from './support/lane.js';
+import { type Chat, openChat } from './support/chat.ts';
+import { chart, helm, isReady, kubectl, podOnMachine, root, run } from './support/kubectl.ts';
+import { lane } from './support/lane.ts';
 import {
   apply,
   dropPackets,
@@ -15,10 +15,10 @@ import {
   shellOn,
   shopPod,
   shopVolume,
-} from './support/machines.js';
-import { type Forward, portForward } from './support/port-forward.js';
-import { release, removeNamespace, upgrade } from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
+} from './support/machines.ts';
+import { type Forward, portForward } from './support/port-forward.ts';
+import { release, removeNamespace, upgrade } from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-machines';
 const deadlineMs = 180_000;

@@ -7,11 +7,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckInfo, ChecksResponse, CoverageResponse, PolicyResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { InstallPage } from '../../support/install-page.js';
-import { machine } from './support/machines.js';
-import { balancerTarget, chatReceiver, hostAddress, Outside, outsideSkipReason } from './support/outside.js';
-import { registryValues, removeNamespace } from './support/release.js';
-import { closeSite, openSite, siteName } from './support/story-site.js';
+import { InstallPage } from '../../support/install-page.ts';
+import { machine } from './support/machines.ts';
+import { balancerTarget, chatReceiver, hostAddress, Outside, outsideSkipReason } from './support/outside.ts';
+import { registryValues, removeNamespace } from './support/release.ts';
+import { closeSite, openSite, siteName } from './support/story-site.ts';
 
 const poll = { timeout: 240_000, interval: 2_000 };
 const namespace = 'starling';

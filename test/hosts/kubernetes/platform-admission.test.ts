@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { chart, helm, kubectl, run } from './support/kubectl.js';
-import { apply } from './support/machines.js';
-import { assignments, release, removeNamespace } from './support/release.js';
+import { chart, helm, kubectl, run } from './support/kubectl.ts';
+import { apply } from './support/machines.ts';
+import { assignments, release, removeNamespace } from './support/release.ts';
 
 interface Installation {
   /** The name of a policy in platform-policies.yaml. */

@@ -5,12 +5,12 @@
 import type { CoverageResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isInstalled } from '../../support/installed.mjs';
-import { kubectl } from './support/kubectl.js';
-import { apply, dropPackets, shellOn } from './support/machines.js';
-import { removeNamespace, waitForRollout } from './support/release.js';
-import { Shop } from './support/shop.js';
-import { StoryRelease, titlesOf } from './support/story-release.js';
-import { closeSite, openSite, server, setSite, siteNamespaces } from './support/story-site.js';
+import { kubectl } from './support/kubectl.ts';
+import { apply, dropPackets, shellOn } from './support/machines.ts';
+import { removeNamespace, waitForRollout } from './support/release.ts';
+import { Shop } from './support/shop.ts';
+import { StoryRelease, titlesOf } from './support/story-release.ts';
+import { closeSite, openSite, server, setSite, siteNamespaces } from './support/story-site.ts';
 
 const machines = ['node-1', 'node-2', 'node-3'];
 const standInNamespace = 'cilium-stand-in';

@@ -6,14 +6,14 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.js';
-import { manifestOf } from '../../../services/network/src/certificates/request/submission.js';
-import { type Chat, openChat } from './support/chat.js';
-import { kubectl, list, type Pod, root, run } from './support/kubectl.js';
-import { buildImage, machinesSkipReason } from './support/machines.js';
-import { asPod } from './support/pod-token.js';
-import { monitoringSkipReason, query } from './support/prometheus.js';
-import { createNamespace, install, nodesSeenBy, removeNamespace, waitForNetwork } from './support/release.js';
+import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.ts';
+import { manifestOf } from '../../../services/network/src/certificates/request/submission.ts';
+import { type Chat, openChat } from './support/chat.ts';
+import { kubectl, list, type Pod, root, run } from './support/kubectl.ts';
+import { buildImage, machinesSkipReason } from './support/machines.ts';
+import { asPod } from './support/pod-token.ts';
+import { monitoringSkipReason, query } from './support/prometheus.ts';
+import { createNamespace, install, nodesSeenBy, removeNamespace, waitForNetwork } from './support/release.ts';
 
 const page = readFileSync(join(root, 'docs', 'network', 'kubernetes.md'), 'utf8');
 const [values = '', program = '', manifest = ''] = [...page.matchAll(/^```\w+\n([^]+?)^```/gm)].map(([, text]) => text);
@@ -31,7 +31,7 @@ async function paste(line: string): Promise<void> {
 
 /** The cluster reaches no registry, so the image gets the library's files of the package, and the QUIC binary beside them. */
 async function buildProgramImage(): Promise<void> {
-  const bundling = await run(process.execPath, ['services/cli/bundle.mjs', 'network']);
+  const bundling = await run(process.execPath, ['scripts/build.ts']);
   expect(bundling.status, bundling.stderr).toBe(0);
   const copy = (path: string, to: string): void =>
     cpSync(join(root, path), join(folder, to, path), { recursive: true });

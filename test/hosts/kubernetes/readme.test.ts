@@ -8,16 +8,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodesResponse, Session } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { currentVersion } from '../../processes/compatibility/releases.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../../processes/ui/browser.js';
-import { printed } from '../../support/printed-commands.js';
-import { clusterLines, readmeLine } from '../../support/readme-commands.js';
-import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
-import { chart, helm, kubectl, root, run } from './support/kubectl.js';
-import { apply, machinesSkipReason } from './support/machines.js';
-import { portForward } from './support/port-forward.js';
-import { machinesScrapedSince, monitoringSkipReason, rulesOf } from './support/prometheus.js';
-import { registry, registryValues, release, removeNamespace, waitForRollout } from './support/release.js';
+import { currentVersion } from '../../processes/compatibility/releases.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../../processes/ui/browser.ts';
+import { printed } from '../../support/printed-commands.ts';
+import { clusterLines, readmeLine } from '../../support/readme-commands.ts';
+import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.ts';
+import { chart, helm, kubectl, root, run } from './support/kubectl.ts';
+import { apply, machinesSkipReason } from './support/machines.ts';
+import { portForward } from './support/port-forward.ts';
+import { machinesScrapedSince, monitoringSkipReason, rulesOf } from './support/prometheus.ts';
+import { registry, registryValues, release, removeNamespace, waitForRollout } from './support/release.ts';
 
 const poll = { timeout: 120_000, interval: 1_000 };
 

@@ -1,11 +1,11 @@
 /** Renewal of the node certificates while the nodes run. */
 import type { NodeDetail } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Installation } from './support/installation.js';
-import { type CertificateRequest, list, nodePods } from './support/kubectl.js';
-import { expectNoFailure, metricOf, podNames, removeNamespace } from './support/release.js';
-import { aliveNodes } from './support/visualizer.js';
-import { waitUntil } from './support/wait-until.js';
+import { Installation } from './support/installation.ts';
+import { type CertificateRequest, list, nodePods } from './support/kubectl.ts';
+import { expectNoFailure, metricOf, podNames, removeNamespace } from './support/release.ts';
+import { aliveNodes } from './support/visualizer.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-renewal';
 const nodes = 2;

@@ -15,14 +15,14 @@ import type {
   SilencesResponse,
 } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { RequestCounts } from '../../../services/monitor/src/records/request-counts.js';
-import { lastRelease, unpack } from '../../processes/compatibility/releases.js';
-import { chart, helm, kubectl, nodePods, run } from './support/kubectl.js';
-import { machine } from './support/machines.js';
-import { query } from './support/prometheus.js';
-import { assignments, release, upgrade, waitForRollout } from './support/release.js';
-import { Shop } from './support/shop.js';
-import { StoryRelease, titlesOf } from './support/story-release.js';
+import type { RequestCounts } from '../../../services/monitor/src/records/request-counts.ts';
+import { lastRelease, unpack } from '../../processes/compatibility/releases.ts';
+import { chart, helm, kubectl, nodePods, run } from './support/kubectl.ts';
+import { machine } from './support/machines.ts';
+import { query } from './support/prometheus.ts';
+import { assignments, release, upgrade, waitForRollout } from './support/release.ts';
+import { Shop } from './support/shop.ts';
+import { StoryRelease, titlesOf } from './support/story-release.ts';
 
 // node-1 cannot be removed, and stands for the machines of the provider, with DNS, cert-manager and Prometheus.
 const nodeSelectorTerms = [

@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { currentVersion, lastRelease, unpack } from '../../processes/compatibility/releases.js';
-import { chart, helm, kubectl } from './support/kubectl.js';
-import { assignments, release, upgrade } from './support/release.js';
-import { StoryRelease, titlesOf } from './support/story-release.js';
-import { closeSite, openSite, setSite, siteNamespaces } from './support/story-site.js';
-import type { Variant } from './support/story-variants.js';
+import { currentVersion, lastRelease, unpack } from '../../processes/compatibility/releases.ts';
+import { chart, helm, kubectl } from './support/kubectl.ts';
+import { assignments, release, upgrade } from './support/release.ts';
+import { StoryRelease, titlesOf } from './support/story-release.ts';
+import { closeSite, openSite, setSite, siteNamespaces } from './support/story-site.ts';
+import type { Variant } from './support/story-variants.ts';
 
 const previous = mkdtempSync(join(tmpdir(), 'starling-previous-'));
 const previousChart = join(previous, 'charts', 'starling');

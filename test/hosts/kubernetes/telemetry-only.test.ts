@@ -1,10 +1,10 @@
 /** With `node.telemetryOnly`, the web UI shows the nodes, and Prometheus scrapes them. */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { kubectl } from './support/kubectl.js';
-import { portForward } from './support/port-forward.js';
-import { monitoringSkipReason, query } from './support/prometheus.js';
-import { createNamespace, helmTest, install, release, removeNamespace, waitForRollout } from './support/release.js';
-import { aliveNodes } from './support/visualizer.js';
+import { kubectl } from './support/kubectl.ts';
+import { portForward } from './support/port-forward.ts';
+import { monitoringSkipReason, query } from './support/prometheus.ts';
+import { createNamespace, helmTest, install, release, removeNamespace, waitForRollout } from './support/release.ts';
+import { aliveNodes } from './support/visualizer.ts';
 
 const namespace = 'starling-telemetry-only';
 const poll = { timeout: 120_000, interval: 1_000 };

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { currentVersion, isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.js';
+import { currentVersion, isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.ts';
 import { chosenHelm, findHelm } from '../../support/helm.mjs';
-import { chart, helm, kubectl, root } from './support/kubectl.js';
+import { chart, helm, kubectl, root } from './support/kubectl.ts';
 import {
   createNamespace,
   expectNoFailure,
@@ -16,8 +16,8 @@ import {
   nodesSeenBy,
   upgrade,
   waitForNetwork,
-} from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
+} from './support/release.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'starling-upgrade';
 const nodes = 3;

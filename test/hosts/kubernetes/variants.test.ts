@@ -4,14 +4,14 @@
  */
 import type { ChecksResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { kubectl, nodePods, run } from './support/kubectl.js';
-import { machinesSkipReason } from './support/machines.js';
-import { portForward } from './support/port-forward.js';
-import { monitoringSkipReason, scrapeTargetsOf } from './support/prometheus.js';
-import { assignments, helmTest, release } from './support/release.js';
-import { StoryRelease } from './support/story-release.js';
-import { backendUrl, closeSite, openSite, setSite, siteNamespaces } from './support/story-site.js';
-import { chosenVariants, variants } from './support/story-variants.js';
+import { kubectl, nodePods, run } from './support/kubectl.ts';
+import { machinesSkipReason } from './support/machines.ts';
+import { portForward } from './support/port-forward.ts';
+import { monitoringSkipReason, scrapeTargetsOf } from './support/prometheus.ts';
+import { assignments, helmTest, release } from './support/release.ts';
+import { StoryRelease } from './support/story-release.ts';
+import { backendUrl, closeSite, openSite, setSite, siteNamespaces } from './support/story-site.ts';
+import { chosenVariants, variants } from './support/story-variants.ts';
 
 const hasTool = machinesSkipReason === '';
 const unknown = chosenVariants.find((name) => !Object.hasOwn(variants, name));

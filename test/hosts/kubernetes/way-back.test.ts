@@ -6,10 +6,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, it } from 'vitest';
-import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.js';
-import { ProbeLog, type WayBack, waysBackOf, WorkloadWatcher } from '../../support/ways-back.js';
-import { helm, kubectl, run } from './support/kubectl.js';
-import { waitUntil } from './support/wait-until.js';
+import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.ts';
+import { ProbeLog, type WayBack, waysBackOf, WorkloadWatcher } from '../../support/ways-back.ts';
+import { helm, kubectl, run } from './support/kubectl.ts';
+import { waitUntil } from './support/wait-until.ts';
 
 const namespace = 'way-back';
 const image = process.env['STARLING_TEST_BUSYBOX'] ?? 'localhost/busybox:1';

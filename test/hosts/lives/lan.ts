@@ -10,10 +10,10 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { NodesResponse } from '@starling/contract';
 import type { TestContext } from 'vitest';
-import { rulesOnSharedMachine } from '../incidents/fleet/fleet.js';
-import { Namespace, nextEvent } from '../incidents/fleet/namespace.js';
-import { runInProcess } from '../../support/command-in-process.js';
-import { eventually } from '../../support/eventually.js';
+import { rulesOnSharedMachine } from '../incidents/fleet/fleet.ts';
+import { Namespace, nextEvent } from '../incidents/fleet/namespace.ts';
+import { runInProcess } from '../../support/command-in-process.ts';
+import { eventually } from '../../support/eventually.ts';
 
 const currentProgram = join(import.meta.dirname, '..', '..', '..', 'services', 'cli', 'bin', 'starling.mjs');
 const chatPort = 9_000;

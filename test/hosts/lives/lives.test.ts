@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PolicyResponse, SilencesResponse } from '@starling/contract';
 import { beforeAll, describe, it } from 'vitest';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { released, setup as buildRelease } from '../../processes/compatibility/released-build.js';
-import { isInHistory, lastRelease } from '../../processes/compatibility/releases.js';
-import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
-import { eventually } from '../../support/eventually.js';
-import { addressOf, fakeTimeLibrary, Lan, type LanHost } from './lan.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { saveGateway } from '../../../services/cli/src/saved-gateway.ts';
+import { released, setup as buildRelease } from '../../processes/compatibility/released-build.ts';
+import { isInHistory, lastRelease } from '../../processes/compatibility/releases.ts';
+import { canMakeNamespaces } from '../incidents/fleet/namespace.ts';
+import { eventually } from '../../support/eventually.ts';
+import { addressOf, fakeTimeLibrary, Lan, type LanHost } from './lan.ts';
 
 type Three = [LanHost, LanHost, LanHost];
 

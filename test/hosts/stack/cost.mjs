@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LogJudge } from '../../../services/monitor/dist/traffic/examination/log-judge.js';
-import { readConnections } from '../../../services/monitor/dist/traffic/examination/sockets.js';
-import { WaitJudge } from '../../../services/monitor/dist/traffic/examination/waits.js';
-import { openMachine } from '../../../services/telemetry/dist/machine/machine.js';
-import { openSystemHost } from '../../../services/telemetry/dist/machine/system-host.js';
+import { LogJudge } from '../../../services/monitor/src/traffic/examination/log-judge.ts';
+import { readConnections } from '../../../services/monitor/src/traffic/examination/sockets.ts';
+import { WaitJudge } from '../../../services/monitor/src/traffic/examination/waits.ts';
+import { openMachine } from '../../../services/telemetry/src/machine/machine.ts';
+import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.ts';
 
 const samples = 30;
 const intervalMs = 10_000;

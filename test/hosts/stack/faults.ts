@@ -1,7 +1,7 @@
 /** The faults that are staged on a shop, each with its right cause. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Shop } from './shop.js';
-import { hostAddress, type Unit } from './site.js';
+import type { Shop } from './shop.ts';
+import { hostAddress, type Unit } from './site.ts';
 
 export type Part = keyof Shop['ports'] | 'worker' | 'dnsmasq';
 

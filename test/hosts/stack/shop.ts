@@ -7,8 +7,8 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '../../support/eventually.js';
-import { hostAddress, outside, type Site, type Unit } from './site.js';
+import { eventually } from '../../support/eventually.ts';
+import { hostAddress, outside, type Site, type Unit } from './site.ts';
 
 const postgresVersions = '/usr/lib/postgresql';
 const postgres = existsSync(postgresVersions) ? `${postgresVersions}/${readdirSync(postgresVersions).at(-1)}/bin` : '';

@@ -7,10 +7,10 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { TestHosts, type FleetOptions } from '../incidents/fleet/fleet.js';
-import type { Host } from '../incidents/fleet/host.js';
-import type { Namespace } from '../incidents/fleet/namespace.js';
-import { eventually } from '../../support/eventually.js';
+import { TestHosts, type FleetOptions } from '../incidents/fleet/fleet.ts';
+import type { Host } from '../incidents/fleet/host.ts';
+import type { Namespace } from '../incidents/fleet/namespace.ts';
+import { eventually } from '../../support/eventually.ts';
 
 export const hostAddress = (host: number): string => `198.18.0.${host}`;
 /** The hub of the fleet runs no node, so its programs are outside the network. */

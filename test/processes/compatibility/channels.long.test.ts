@@ -1,11 +1,11 @@
 /** Two channels on one server get each message once, while their senders are upgraded from the last release. */
 import type { NodesResponse } from '@starling/contract';
 import { it } from 'vitest';
-import { serveTwoChannels } from '../integration/channel-server.js';
-import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
-import { fillQueues, queueSettings, today } from './programs.js';
-import { released } from './released-build.js';
-import { lastRelease, skipReason } from './releases.js';
+import { serveTwoChannels } from '../integration/channel-server.ts';
+import { type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
+import { fillQueues, queueSettings, today } from './programs.ts';
+import { released } from './released-build.ts';
+import { lastRelease, skipReason } from './releases.ts';
 
 const poll = { timeout: 200_000, interval: 250 };
 

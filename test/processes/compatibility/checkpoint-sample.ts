@@ -1,9 +1,9 @@
 /** The sample of the file `checkpoint`. The fixture has the one written sector in hexadecimal digits, without its final zeros. */
 import { crc32 } from 'node:zlib';
 import type { StoredFile } from '@starling/runtime';
-import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.js';
-import { CheckpointFile } from '../../../services/telemetry/src/saving/checkpoint-file.js';
-import { applyDelta } from '../../../services/telemetry/src/saving/text-delta.js';
+import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.ts';
+import { CheckpointFile } from '../../../services/telemetry/src/saving/checkpoint-file.ts';
+import { applyDelta } from '../../../services/telemetry/src/saving/text-delta.ts';
 
 const position = 65_536;
 const base = Buffer.from('{"resource":"memory","share":0.5}');

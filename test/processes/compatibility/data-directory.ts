@@ -3,9 +3,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EventsResponse, HistoryResponse, RecordResponse, SelfResponse, NodesResponse } from '@starling/contract';
 import { expect } from 'vitest';
-import { deadlineMs } from './programs.js';
-import { importReleased } from './released-build.js';
-import { lastRelease } from './releases.js';
+import { deadlineMs } from './programs.ts';
+import { importReleased } from './released-build.ts';
+import { lastRelease } from './releases.ts';
 
 /** Returns the body of a response of the API; null unless the status is 200. */
 export type Get = <T>(path: string) => Promise<T | null>;

@@ -8,12 +8,12 @@ import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { NodesResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import type * as Library from '../../../services/network/src/library/index.js';
-import { deadlineMs, today } from './programs.js';
-import { released, releaseFolder } from './released-build.js';
-import { lastRelease, root, skipReason } from './releases.js';
-import { type RunningNode, Site } from './site.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import type * as Library from '../../../services/network/src/library/index.ts';
+import { deadlineMs, today } from './programs.ts';
+import { released, releaseFolder } from './released-build.ts';
+import { lastRelease, root, skipReason } from './releases.ts';
+import { type RunningNode, Site } from './site.ts';
 
 const bundle = pathToFileURL(join(root, 'services', 'network', 'dist', 'bundle.js')).href;
 const releasedBundle = pathToFileURL(join(releaseFolder, 'services', 'node', 'dist', 'library', 'index.js')).href;

@@ -1,6 +1,6 @@
 /** The samples of what a node stores about its own host. */
-import type { StoredSelf } from '../../../services/monitor/src/core/policy/former-self.js';
-import type { StoredRuns } from '../../../services/monitor/src/host/docker/stored.js';
+import type { StoredSelf } from '../../../services/monitor/src/core/policy/former-self.ts';
+import type { StoredRuns } from '../../../services/monitor/src/host/docker/stored.ts';
 
 const timeMs = Date.UTC(2027, 0, 15, 8);
 

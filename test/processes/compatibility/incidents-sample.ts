@@ -1,5 +1,5 @@
 /** The content of the sample of `incidents.json`: a full disk that became critical. */
-import type { parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.js';
+import type { parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.ts';
 
 const timeMs = Date.UTC(2027, 0, 15, 8);
 const nodeId = 'ab'.repeat(32);

@@ -7,15 +7,15 @@ import { json } from 'node:stream/consumers';
 import type { ChecksResponse, NodesResponse, RevocationsResponse, SnapshotMessage } from '@starling/contract';
 import { revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { formatProgress, planEntries } from '../../../services/cli/src/hosts/revocation-plan.js';
-import { disagreementOf, failedIn } from '../integration/local-nodes.js';
-import { cluster, type NodeProcess, ProcessNetwork, requestApi } from '../integration/node-process.js';
-import type { ReceivedNotification } from '../integration/notification-server.js';
-import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
-import { deadlineMs, fillQueues, queueSettings, readStream, run, startGateway, today } from './programs.js';
-import { released } from './released-build.js';
-import { currentVersion, lastRelease, skipReason } from './releases.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { formatProgress, planEntries } from '../../../services/cli/src/hosts/revocation-plan.ts';
+import { disagreementOf, failedIn } from '../integration/local-nodes.ts';
+import { cluster, type NodeProcess, ProcessNetwork, requestApi } from '../integration/node-process.ts';
+import type { ReceivedNotification } from '../integration/notification-server.ts';
+import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.ts';
+import { deadlineMs, fillQueues, queueSettings, readStream, run, startGateway, today } from './programs.ts';
+import { released } from './released-build.ts';
+import { currentVersion, lastRelease, skipReason } from './releases.ts';
 
 /** The name of each version begins the names of its nodes. */
 const programs = { last: released, new: today };

@@ -1,8 +1,8 @@
 /** Policies of the last release keep working, and the last release reads what today's commands add to a policy. */
 import * as today from '@starling/monitor/policy';
 import { describe, expect, it } from 'vitest';
-import { importReleased } from './released-build.js';
-import { lastRelease, skipReason } from './releases.js';
+import { importReleased } from './released-build.ts';
+import { lastRelease, skipReason } from './releases.ts';
 
 type Reader = Pick<typeof today, 'readPolicy' | 'policySchema'>;
 

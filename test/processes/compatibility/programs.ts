@@ -3,12 +3,12 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { cluster, type NodeProcess, nodeProgram, type ProcessNetwork, writeLeaf } from '../integration/node-process.js';
-import type { CommandResult } from '../../support/cluster-process.js';
-import { eventually } from '../../support/eventually.js';
-import type { Programs } from './released-build.js';
-import { root } from './releases.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { cluster, type NodeProcess, nodeProgram, type ProcessNetwork, writeLeaf } from '../integration/node-process.ts';
+import type { CommandResult } from '../../support/cluster-process.ts';
+import { eventually } from '../../support/eventually.ts';
+import type { Programs } from './released-build.ts';
+import { root } from './releases.ts';
 
 /** The default rules that the rules of every fixture switch off. */
 export const releasedRules = [

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { describe, expect, it } from 'vitest';
-import { plain } from '../../protocol/vectors/keys.js';
-import { importReleased } from './released-build.js';
-import { lastRelease, type Release, skipReason } from './releases.js';
-import { fixtures, releasesWith } from './stored-files.js';
+import { plain } from '../../protocol/vectors/keys.ts';
+import { importReleased } from './released-build.ts';
+import { lastRelease, type Release, skipReason } from './releases.ts';
+import { fixtures, releasesWith } from './stored-files.ts';
 
 interface Vector {
   readonly name: string;

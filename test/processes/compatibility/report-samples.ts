@@ -1,5 +1,5 @@
 /** The note and the evidence that samples.ts stores in the files of the reports. */
-import type { KeptEvidence, Note } from '../../../services/monitor/src/past/reports/kept.js';
+import type { KeptEvidence, Note } from '../../../services/monitor/src/past/reports/kept.ts';
 
 const timeMs = Date.UTC(2027, 0, 15, 8);
 const nodeId = 'ab'.repeat(32);

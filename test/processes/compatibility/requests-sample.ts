@@ -1,5 +1,5 @@
 /** The content of the sample of `requests.json`: one site with an open alarm. */
-import type { SavedCounter } from '../../../services/monitor/src/traffic/requests/saved-counters.js';
+import type { SavedCounter } from '../../../services/monitor/src/traffic/requests/saved-counters.ts';
 
 const sinceMs = 1_800_000_000_000;
 const calm = {

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { lastRelease } from './releases.js';
-import { fileInMemory } from './file-in-memory.js';
-import { operatorSamples, samples } from './samples.js';
-import { declaredDataFiles, filesIn, fixtures, releasesWith, unpackedName } from './stored-files.js';
+import { lastRelease } from './releases.ts';
+import { fileInMemory } from './file-in-memory.ts';
+import { operatorSamples, samples } from './samples.ts';
+import { declaredDataFiles, filesIn, fixtures, releasesWith, unpackedName } from './stored-files.ts';
 
 it.each(Object.entries({ ...samples, ...operatorSamples }))(
   '%s is written as in its fixture, and read whole',

@@ -12,87 +12,87 @@ import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import type { Replica } from '@starling/network/replicated';
 import { AddressMemory, type StoredFile } from '@starling/runtime';
 import { expect, onTestFinished } from 'vitest';
-import { formatInvitation, type Invitation, parseInvitation } from '../../../services/cli/src/hosts/invitation.js';
-import { operatorIdOf } from '../../../services/cli/src/hosts/keys.js';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { savedReceivers, saveReceivers } from '../../../services/cli/src/hosts/receivers.js';
-import { readSavedGateway, saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { journalFile } from '../../../services/monitor/src/past/changes/stored-journal.js';
+import { formatInvitation, type Invitation, parseInvitation } from '../../../services/cli/src/hosts/invitation.ts';
+import { operatorIdOf } from '../../../services/cli/src/hosts/keys.ts';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { savedReceivers, saveReceivers } from '../../../services/cli/src/hosts/receivers.ts';
+import { readSavedGateway, saveGateway } from '../../../services/cli/src/saved-gateway.ts';
+import { journalFile } from '../../../services/monitor/src/past/changes/stored-journal.ts';
 import {
   pageAddressCodec,
   pageEntryKey,
   pageKind,
-} from '../../../services/monitor/src/alerting/notifications/page-record.js';
-import { seedListCodec, seedsEntryKey, seedsKind } from '../../../services/telemetry/src/members/seeds/record.js';
-import { systemClock } from '../../../services/network/src/clock.js';
-import { PeerAddresses } from '../../../services/network/src/discovery/peer-addresses.js';
-import { stripSlots } from '../../../services/monitor/src/platform/probes/strip.js';
+} from '../../../services/monitor/src/alerting/notifications/page-record.ts';
+import { seedListCodec, seedsEntryKey, seedsKind } from '../../../services/telemetry/src/members/seeds/record.ts';
+import { systemClock } from '../../../services/network/src/clock.ts';
+import { PeerAddresses } from '../../../services/network/src/discovery/peer-addresses.ts';
+import { stripSlots } from '../../../services/monitor/src/platform/probes/strip.ts';
 import {
   formatState,
   openState,
   parseState,
   type StateDeclaration,
-} from '../../../services/telemetry/src/feature/state.js';
-import { availabilityFile } from '../../../services/monitor/src/traffic/checks/availability.js';
-import { entrancesFile } from '../../../services/monitor/src/traffic/entrances/saved-entrances.js';
-import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
-import { pastsFile } from '../../../services/monitor/src/traffic/entrances/host-memory.js';
-import { reachedPortsFile } from '../../../services/monitor/src/traffic/entrances/port-confirmer.js';
-import { requestsFile } from '../../../services/monitor/src/traffic/requests/saved-counters.js';
-import { savedCounters } from './requests-sample.js';
-import { votesFile } from '../../../services/monitor/src/traffic/checks/saved-votes.js';
-import { healthFile } from '../../../services/monitor/src/kubernetes/cluster-health/saved-health.js';
-import { expectationsFile } from '../../../services/monitor/src/host/expectations/stored.js';
-import { retireRequestsFile } from '../../../services/monitor/src/host/expectations/retire-requests.js';
-import { lastGoodPolicyFile } from '../../../services/monitor/src/core/policy/last-good-file.js';
-import { timelinesFile } from '../../../services/monitor/src/traffic/checks/lasting-timelines.js';
-import { workloadWaitsFile } from '../../../services/monitor/src/traffic/examination/workload-waits.js';
-import { usualWaitsFile } from '../../../services/monitor/src/traffic/examination/saved-waits.js';
-import { dependenciesFile, namespaceEdgesFile } from '../../../services/monitor/src/traffic/dependencies/stored.js';
-import { nameFile } from '../../../services/monitor/src/core/policy/former-self.js';
-import { openAlertsFile } from '../../../services/monitor/src/alerting/notifications/orphaned-alerts.js';
-import { sendersFile } from '../../../services/monitor/src/alerting/notifications/sender-memory.js';
-import { movedChatsFile } from '../../../services/monitor/src/alerting/notifications/moved-chats.js';
-import { sightFile } from '../../../services/monitor/src/alerting/gaps/node.js';
-import { programsFile } from '../../../services/monitor/src/core/rules/programs/program-rules.js';
-import { programConditionsKind } from '../../../services/monitor/src/core/rules/programs/record.js';
-import { welcomedFile } from '../../../services/monitor/src/alerting/notifications/welcome.js';
-import { containerRunsFile } from '../../../services/monitor/src/host/docker/stored.js';
-import { openHistory } from '../../../services/telemetry/src/history/history.js';
-import { type HistoryFiles, HistoryStore } from '../../../services/telemetry/src/history/history-store.js';
-import { formatIncidents, parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.js';
-import { LongHistory } from '../../../services/telemetry/src/history/long/long-history.js';
-import { packPolicy, unpackPolicy } from '../../../services/monitor/src/core/policy/packing.js';
-import { policyEntryKey, policyKind } from '../../../services/monitor/src/core/policy/record.js';
-import type { ReplicatedKind } from '../../../services/telemetry/src/replicated/entries.js';
-import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
-import { type ReplicaContext, replicate } from '../../../services/telemetry/src/replicated/node.js';
-import { evidenceFile, notesFile } from '../../../services/monitor/src/past/reports/kept.js';
-import { signOutsKind } from '../../../services/telemetry/src/members/sign-outs/record.js';
-import { decodeNote, encodeNote, incidentNotesKind } from '../../../services/monitor/src/past/reports/record.js';
-import { peaksFile } from '../../../services/monitor/src/host/forecasts/stored-peaks.js';
+} from '../../../services/telemetry/src/feature/state.ts';
+import { availabilityFile } from '../../../services/monitor/src/traffic/checks/availability.ts';
+import { entrancesFile } from '../../../services/monitor/src/traffic/entrances/saved-entrances.ts';
+import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.ts';
+import { pastsFile } from '../../../services/monitor/src/traffic/entrances/host-memory.ts';
+import { reachedPortsFile } from '../../../services/monitor/src/traffic/entrances/port-confirmer.ts';
+import { requestsFile } from '../../../services/monitor/src/traffic/requests/saved-counters.ts';
+import { savedCounters } from './requests-sample.ts';
+import { votesFile } from '../../../services/monitor/src/traffic/checks/saved-votes.ts';
+import { healthFile } from '../../../services/monitor/src/kubernetes/cluster-health/saved-health.ts';
+import { expectationsFile } from '../../../services/monitor/src/host/expectations/stored.ts';
+import { retireRequestsFile } from '../../../services/monitor/src/host/expectations/retire-requests.ts';
+import { lastGoodPolicyFile } from '../../../services/monitor/src/core/policy/last-good-file.ts';
+import { timelinesFile } from '../../../services/monitor/src/traffic/checks/lasting-timelines.ts';
+import { workloadWaitsFile } from '../../../services/monitor/src/traffic/examination/workload-waits.ts';
+import { usualWaitsFile } from '../../../services/monitor/src/traffic/examination/saved-waits.ts';
+import { dependenciesFile, namespaceEdgesFile } from '../../../services/monitor/src/traffic/dependencies/stored.ts';
+import { nameFile } from '../../../services/monitor/src/core/policy/former-self.ts';
+import { openAlertsFile } from '../../../services/monitor/src/alerting/notifications/orphaned-alerts.ts';
+import { sendersFile } from '../../../services/monitor/src/alerting/notifications/sender-memory.ts';
+import { movedChatsFile } from '../../../services/monitor/src/alerting/notifications/moved-chats.ts';
+import { sightFile } from '../../../services/monitor/src/alerting/gaps/node.ts';
+import { programsFile } from '../../../services/monitor/src/core/rules/programs/program-rules.ts';
+import { programConditionsKind } from '../../../services/monitor/src/core/rules/programs/record.ts';
+import { welcomedFile } from '../../../services/monitor/src/alerting/notifications/welcome.ts';
+import { containerRunsFile } from '../../../services/monitor/src/host/docker/stored.ts';
+import { openHistory } from '../../../services/telemetry/src/history/history.ts';
+import { type HistoryFiles, HistoryStore } from '../../../services/telemetry/src/history/history-store.ts';
+import { formatIncidents, parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.ts';
+import { LongHistory } from '../../../services/telemetry/src/history/long/long-history.ts';
+import { packPolicy, unpackPolicy } from '../../../services/monitor/src/core/policy/packing.ts';
+import { policyEntryKey, policyKind } from '../../../services/monitor/src/core/policy/record.ts';
+import type { ReplicatedKind } from '../../../services/telemetry/src/replicated/entries.ts';
+import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.ts';
+import { type ReplicaContext, replicate } from '../../../services/telemetry/src/replicated/node.ts';
+import { evidenceFile, notesFile } from '../../../services/monitor/src/past/reports/kept.ts';
+import { signOutsKind } from '../../../services/telemetry/src/members/sign-outs/record.ts';
+import { decodeNote, encodeNote, incidentNotesKind } from '../../../services/monitor/src/past/reports/record.ts';
+import { peaksFile } from '../../../services/monitor/src/host/forecasts/stored-peaks.ts';
 import {
   decodeRevocations,
   encodeRevocations,
   revocationsKind,
-} from '../../../services/telemetry/src/members/revocations/record.js';
-import { formerNodesFile } from '../../../services/telemetry/src/view/past/former-nodes.js';
-import { formerNode, stalls } from './presence-samples.js';
-import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.js';
-import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.js';
-import { cancellationsFile } from '../../../services/monitor/src/alerting/silences/own-cancellations.js';
-import { removedMachinesFile } from '../../../services/telemetry/src/series/removed-machines.js';
-import { lossesFile } from '../../../services/telemetry/src/series/store/losses.js';
-import { workloadChangesFile } from '../../../services/monitor/src/kubernetes/workloads/lasting-changes.js';
-import { usualSharesFile } from '../../../services/monitor/src/traffic/requests/usual-shares.js';
-import { silence } from './silence-sample.js';
-import { keyOfSeed } from '../../support/seeded-key.js';
-import { containerRuns, storedName } from './host-samples.js';
-import { storedIncidents } from './incidents-sample.js';
-import { keptEvidence, note } from './report-samples.js';
-import { fileInMemory } from './file-in-memory.js';
-import { checkpointSample } from './checkpoint-sample.js';
-import { seriesLosses, seriesSample } from './series-sample.js';
+} from '../../../services/telemetry/src/members/revocations/record.ts';
+import { formerNodesFile } from '../../../services/telemetry/src/view/past/former-nodes.ts';
+import { formerNode, stalls } from './presence-samples.ts';
+import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.ts';
+import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.ts';
+import { cancellationsFile } from '../../../services/monitor/src/alerting/silences/own-cancellations.ts';
+import { removedMachinesFile } from '../../../services/telemetry/src/series/removed-machines.ts';
+import { lossesFile } from '../../../services/telemetry/src/series/store/losses.ts';
+import { workloadChangesFile } from '../../../services/monitor/src/kubernetes/workloads/lasting-changes.ts';
+import { usualSharesFile } from '../../../services/monitor/src/traffic/requests/usual-shares.ts';
+import { silence } from './silence-sample.ts';
+import { keyOfSeed } from '../../support/seeded-key.ts';
+import { containerRuns, storedName } from './host-samples.ts';
+import { storedIncidents } from './incidents-sample.ts';
+import { keptEvidence, note } from './report-samples.ts';
+import { fileInMemory } from './file-in-memory.ts';
+import { checkpointSample } from './checkpoint-sample.ts';
+import { seriesLosses, seriesSample } from './series-sample.ts';
 
 export interface Sample {
   readonly write: (file: StoredFile) => Promise<unknown>;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { NodesResponse } from '@starling/contract';
 import { it } from 'vitest';
-import { ProcessNetwork } from '../integration/node-process.js';
-import type { ReceivedNotification } from '../integration/notification-server.js';
-import { noRules } from '../../support/cluster-process.js';
-import { deadlineMs, queueSettings, today } from './programs.js';
-import { released } from './released-build.js';
-import { lastRelease, skipReason } from './releases.js';
+import { ProcessNetwork } from '../integration/node-process.ts';
+import type { ReceivedNotification } from '../integration/notification-server.ts';
+import { noRules } from '../../support/cluster-process.ts';
+import { deadlineMs, queueSettings, today } from './programs.ts';
+import { released } from './released-build.ts';
+import { lastRelease, skipReason } from './releases.ts';
 
 const poll = { timeout: deadlineMs, interval: 250 };
 /** The names of these rules make the second finding a victim of the first. */

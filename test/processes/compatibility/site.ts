@@ -9,14 +9,14 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { SelfResponse } from '@starling/contract';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import type { ReceivedNotification } from '../integration/notification-server.js';
-import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import type { ReceivedNotification } from '../integration/notification-server.ts';
+import { eventually } from '../../support/eventually.ts';
 import { probesOff } from '../../support/probes-off.mjs';
-import { runOnExit } from '../../support/run-on-exit.js';
-import type { Get, Stored } from './data-directory.js';
-import { deadlineMs, getJson, releasedRules } from './programs.js';
-import type { Programs } from './released-build.js';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import type { Get, Stored } from './data-directory.ts';
+import { deadlineMs, getJson, releasedRules } from './programs.ts';
+import type { Programs } from './released-build.ts';
 
 /** The content of `stored.json` in a fixture: what the programs knew when they wrote the other files. */
 export interface SiteFacts extends Stored {

@@ -16,17 +16,17 @@ import type {
   SilencesResponse,
 } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
-import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { certificateFile, readSavedCertificate } from '../../../services/network/src/certificates/saved-certificate.js';
-import { StateFile } from '../../../services/network/src/storage/state-file.js';
-import { runsEverything } from '../../support/repetitions.js';
-import { ProcessNetwork } from '../integration/node-process.js';
-import { expectWhole, type Stored } from './data-directory.js';
-import { deadlineMs, getJson, queueSettings, today } from './programs.js';
-import { released } from './released-build.js';
-import { lastRelease, type Release, skipReason } from './releases.js';
-import { clockOption, type RunningNode, Site, type SiteFacts } from './site.js';
+import { HostFolder } from '../../../services/cli/src/hosts/host-folder.ts';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { certificateFile, readSavedCertificate } from '../../../services/network/src/certificates/saved-certificate.ts';
+import { StateFile } from '../../../services/network/src/storage/state-file.ts';
+import { runsEverything } from '../../support/repetitions.ts';
+import { ProcessNetwork } from '../integration/node-process.ts';
+import { expectWhole, type Stored } from './data-directory.ts';
+import { deadlineMs, getJson, queueSettings, today } from './programs.ts';
+import { released } from './released-build.ts';
+import { lastRelease, type Release, skipReason } from './releases.ts';
+import { clockOption, type RunningNode, Site, type SiteFacts } from './site.ts';
 import {
   declaredDataFiles,
   filesIn,
@@ -35,7 +35,7 @@ import {
   unpackedName,
   unpackSeriesFiles,
   unpackSpareFiles,
-} from './stored-files.js';
+} from './stored-files.ts';
 
 const poll = { timeout: deadlineMs, interval: 250 };
 const beta = '0.1.0-beta';

@@ -4,14 +4,14 @@
  * a file with the field. stored-data.test.ts tests both directions.
  */
 import type { Finding } from '@starling/contract';
-import type { Invitation, NetworkSettings } from '../../../services/cli/src/hosts/invitation.js';
-import type { IssuedInvitation } from '../../../services/cli/src/hosts/operator-folder.js';
-import type { SavedConditions } from '../../../services/monitor/src/core/rules/condition-monitor.js';
-import type { StoredState } from '../../../services/monitor/src/alerting/notifications/stored-state.js';
-import type { RunLog } from '../../../services/monitor/src/members/restarts/run-log.js';
-import type { Revocation } from '../../../services/telemetry/src/members/revocations/record.js';
-import type { SavedCertificate } from '../../../services/network/src/certificates/saved-certificate.js';
-import type { SavedMemory } from '../../../services/network/src/members/network-memory.js';
+import type { Invitation, NetworkSettings } from '../../../services/cli/src/hosts/invitation.ts';
+import type { IssuedInvitation } from '../../../services/cli/src/hosts/operator-folder.ts';
+import type { SavedConditions } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
+import type { StoredState } from '../../../services/monitor/src/alerting/notifications/stored-state.ts';
+import type { RunLog } from '../../../services/monitor/src/members/restarts/run-log.ts';
+import type { Revocation } from '../../../services/telemetry/src/members/revocations/record.ts';
+import type { SavedCertificate } from '../../../services/network/src/certificates/saved-certificate.ts';
+import type { SavedMemory } from '../../../services/network/src/members/network-memory.ts';
 
 /** The names of all fields of a type at any depth, including optional fields. The keys of a dictionary are data, not fields. */
 type FieldsOf<Value> = Value extends readonly (infer Item)[]

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { type Release, releases, root } from './releases.js';
+import { type Release, releases, root } from './releases.ts';
 
 export const fixtures = join(import.meta.dirname, 'fixtures');
 

@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type NodesResponse, problems, schemas } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import * as commands from '../../../services/cli/src/commands/index.js';
-import { exitCodes } from '../../../services/network/src/errors.js';
-import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
-import { runInProcess } from '../../support/command-in-process.js';
-import { eventually } from '../../support/eventually.js';
+import * as commands from '../../../services/cli/src/commands/index.ts';
+import { exitCodes } from '../../../services/network/src/errors.ts';
+import { type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
+import { runInProcess } from '../../support/command-in-process.ts';
+import { eventually } from '../../support/eventually.ts';
 import {
   deadlineMs,
   fillQueues,
@@ -25,8 +25,8 @@ import {
   run,
   startGateway,
   today,
-} from './programs.js';
-import { commits, isInHistory, lastRelease, root } from './releases.js';
+} from './programs.ts';
+import { commits, isInHistory, lastRelease, root } from './releases.ts';
 import {
   commandsOf,
   fieldsOfSchema,
@@ -37,7 +37,7 @@ import {
   prefixed,
   routesOf,
   type Schema,
-} from './surface.js';
+} from './surface.ts';
 
 const file = join(import.meta.dirname, 'surface.txt');
 const isWriting = process.env['STARLING_WRITE_DOCUMENTS'] === '1';

@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse, SelfResponse, SeriesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import type { saveCertificate } from '../../../services/network/src/certificates/saved-certificate.js';
-import { recordHour } from './data-directory.js';
-import { deadlineMs } from './programs.js';
-import { type Programs, released, releaseFolder } from './released-build.js';
-import { lastRelease } from './releases.js';
-import { type RunningNode, type SeriesFact, Site, type SiteFacts } from './site.js';
-import { declaredDataFiles, filesIn, fixtures, packSeriesFiles, packSpareFiles } from './stored-files.js';
+import type { saveCertificate } from '../../../services/network/src/certificates/saved-certificate.ts';
+import { recordHour } from './data-directory.ts';
+import { deadlineMs } from './programs.ts';
+import { type Programs, released, releaseFolder } from './released-build.ts';
+import { lastRelease } from './releases.ts';
+import { type RunningNode, type SeriesFact, Site, type SiteFacts } from './site.ts';
+import { declaredDataFiles, filesIn, fixtures, packSeriesFiles, packSpareFiles } from './stored-files.ts';
 
 const poll = { timeout: 2 * deadlineMs, interval: 250 };
 

@@ -2,12 +2,12 @@
 import { X509Certificate } from 'node:crypto';
 import { describeRefusal } from '@starling/telemetry/members/refusals';
 import { describe, expect, it } from 'vitest';
-import { createTestAuthority, type TestAuthority } from '../../support/authority.js';
-import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
-import { eventually } from '../../support/eventually.js';
-import { issueAuthority, issueLeaf, isVerified } from '../../support/openssl.js';
-import { connect, credentialsOf, leafUri, type Protocol } from '../../support/transport-endpoint.js';
-import { openTestEndpoint, protocols, requireQuic, sharedTestAuthority } from './endpoints.js';
+import { createTestAuthority, type TestAuthority } from '../../support/authority.ts';
+import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.ts';
+import { eventually } from '../../support/eventually.ts';
+import { issueAuthority, issueLeaf, isVerified } from '../../support/openssl.ts';
+import { connect, credentialsOf, leafUri, type Protocol } from '../../support/transport-endpoint.ts';
+import { openTestEndpoint, protocols, requireQuic, sharedTestAuthority } from './endpoints.ts';
 
 const fingerprint = (pem: string) => Buffer.from(new X509Certificate(pem).fingerprint256.replaceAll(':', ''), 'hex');
 

@@ -1,8 +1,8 @@
 /** A transport that uses QUIC, and TCP where UDP gets no answer. test/processes/integration has the case of UDP that is blocked later. */
 import { expect, it } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { connect, credentialsOf, leafUri } from '../../support/transport-endpoint.js';
-import { openHonestEndpoint, openTestEndpoint, requireQuic, sharedTestAuthority } from './endpoints.js';
+import { eventually } from '../../support/eventually.ts';
+import { connect, credentialsOf, leafUri } from '../../support/transport-endpoint.ts';
+import { openHonestEndpoint, openTestEndpoint, requireQuic, sharedTestAuthority } from './endpoints.ts';
 
 requireQuic();
 

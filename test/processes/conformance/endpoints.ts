@@ -1,6 +1,6 @@
 /** Endpoints with certificates of one test authority; closed after each test. */
 import { afterEach, beforeEach } from 'vitest';
-import { createTestAuthority, type TestAuthority } from '../../support/authority.js';
+import { createTestAuthority, type TestAuthority } from '../../support/authority.ts';
 import {
   credentialsOf,
   hasQuic,
@@ -8,7 +8,7 @@ import {
   leafUri,
   openEndpoint,
   type Protocol,
-} from '../../support/transport-endpoint.js';
+} from '../../support/transport-endpoint.ts';
 
 export const protocols: readonly Protocol[] = ['QUIC', 'TCP'];
 

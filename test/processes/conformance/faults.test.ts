@@ -1,11 +1,11 @@
 /** Connections over a faulty network, and with a peer whose process is killed or suspended. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
-import { eventually } from '../../support/eventually.js';
-import { credentialsOf, leafUri, type Protocol, type TransportEndpoint } from '../../support/transport-endpoint.js';
-import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, openTestEndpoint, requireQuic } from './endpoints.js';
-import { openUdpRelay, type RelayFaults } from './udp-relay.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
+import { eventually } from '../../support/eventually.ts';
+import { credentialsOf, leafUri, type Protocol, type TransportEndpoint } from '../../support/transport-endpoint.ts';
+import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, openTestEndpoint, requireQuic } from './endpoints.ts';
+import { openUdpRelay, type RelayFaults } from './udp-relay.ts';
 
 requireQuic();
 

@@ -2,14 +2,14 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
-import type { TestAuthority } from '../../support/authority.js';
-import { eventually } from '../../support/eventually.js';
-import { isMeasuring, recordFigure } from '../../support/figures.js';
-import { connect, credentialsOf, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.js';
-import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, openTestEndpoint, requireQuic } from './endpoints.js';
-import { openUdpRelay } from './udp-relay.js';
-import { waitForHandshake, openRawClient } from './raw-client.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
+import type { TestAuthority } from '../../support/authority.ts';
+import { eventually } from '../../support/eventually.ts';
+import { isMeasuring, recordFigure } from '../../support/figures.ts';
+import { connect, credentialsOf, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.ts';
+import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, openTestEndpoint, requireQuic } from './endpoints.ts';
+import { openUdpRelay } from './udp-relay.ts';
+import { waitForHandshake, openRawClient } from './raw-client.ts';
 
 requireQuic();
 

@@ -9,14 +9,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { transportCloseCodes } from '../../../services/network/src/transport/transport.js';
-import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
-import { eventually } from '../../support/eventually.js';
-import { isMeasuring, recordFigure } from '../../support/figures.js';
-import { connect, credentialsOf, leafUri } from '../../support/transport-endpoint.js';
-import { openHonestEndpoint, sharedTestAuthority, requireQuic } from './endpoints.js';
-import { gappedCryptoFrames, initialPacket, keysOf, retryOf, shortPacket } from './quic-packets.js';
-import { openRawClient, type RawClient, waitForHandshake } from './raw-client.js';
+import { transportCloseCodes } from '../../../services/network/src/transport/transport.ts';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
+import { eventually } from '../../support/eventually.ts';
+import { isMeasuring, recordFigure } from '../../support/figures.ts';
+import { connect, credentialsOf, leafUri } from '../../support/transport-endpoint.ts';
+import { openHonestEndpoint, sharedTestAuthority, requireQuic } from './endpoints.ts';
+import { gappedCryptoFrames, initialPacket, keysOf, retryOf, shortPacket } from './quic-packets.ts';
+import { openRawClient, type RawClient, waitForHandshake } from './raw-client.ts';
 
 requireQuic();
 

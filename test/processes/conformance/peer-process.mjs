@@ -1,7 +1,7 @@
 /** A peer in its own process, for tests that kill or suspend it. It dials the given address, reports the outcome to the test and echoes every message. */
 import { constants, PerformanceObserver } from 'node:perf_hooks';
-import { openQuicTransport } from '../../../services/network/dist/transport/quic-transport.js';
-import { openTcpTransport } from '../../../services/network/dist/transport/tcp-transport.js';
+import { openQuicTransport } from '../../../services/network/src/transport/quic-transport.ts';
+import { openTcpTransport } from '../../../services/network/src/transport/tcp-transport.ts';
 
 let forcedCollections = 0;
 new PerformanceObserver((list) => {

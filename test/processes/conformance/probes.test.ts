@@ -2,9 +2,9 @@
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
 import type { ProbeType } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
-import { probe } from '../../../services/network/src/transport/probes.js';
-import { createTestAuthority } from '../../support/authority.js';
-import { eventually } from '../../support/eventually.js';
+import { probe } from '../../../services/network/src/transport/probes.ts';
+import { createTestAuthority } from '../../support/authority.ts';
+import { eventually } from '../../support/eventually.ts';
 import {
   connect,
   credentialsOf,
@@ -12,7 +12,7 @@ import {
   leafUri,
   openEndpoint,
   type Protocol,
-} from '../../support/transport-endpoint.js';
+} from '../../support/transport-endpoint.ts';
 
 const authority = await createTestAuthority();
 const newCredentials = async () => credentialsOf(await authority.issue([leafUri()]), authority);

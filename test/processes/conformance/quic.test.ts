@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { seededRandom } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
-import { eventually } from '../../support/eventually.js';
-import { connect, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.js';
-import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, requireQuic } from './endpoints.js';
-import { openRawClient, waitForHandshake } from './raw-client.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
+import { eventually } from '../../support/eventually.ts';
+import { connect, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.ts';
+import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, requireQuic } from './endpoints.ts';
+import { openRawClient, waitForHandshake } from './raw-client.ts';
 
 requireQuic();
 

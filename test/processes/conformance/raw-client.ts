@@ -1,7 +1,7 @@
 /** A client that uses the native library directly, to do what the transport never does. */
 import { createSocket } from 'node:dgram';
 import type { Quiche } from '@matrixai/quic/native/quiche.js';
-import { eventually } from '../../support/eventually.js';
+import { eventually } from '../../support/eventually.ts';
 
 /** Null where the platform has none; the tests that use it are skipped then (`requireQuic`). */
 export const quiche = (await import('@matrixai/quic/native/quiche.js').then(

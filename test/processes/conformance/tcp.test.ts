@@ -8,13 +8,13 @@ import {
   FrameReader,
   frameTypes,
   setupFrame,
-} from '../../../services/network/src/transport/tcp-frames.js';
-import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
-import type { IssuedLeaf } from '../../support/authority.js';
-import { createCostlyChain } from '../../support/costly-chain.js';
-import { eventually } from '../../support/eventually.js';
-import { connect, credentialsOf, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.js';
-import { openHonestEndpoint, openTestEndpoint, sharedTestAuthority } from './endpoints.js';
+} from '../../../services/network/src/transport/tcp-frames.ts';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
+import type { IssuedLeaf } from '../../support/authority.ts';
+import { createCostlyChain } from '../../support/costly-chain.ts';
+import { eventually } from '../../support/eventually.ts';
+import { connect, credentialsOf, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.ts';
+import { openHonestEndpoint, openTestEndpoint, sharedTestAuthority } from './endpoints.ts';
 
 const portOf = ({ transport }: TransportEndpoint) => Number(transport.address.split(':')[1]);
 

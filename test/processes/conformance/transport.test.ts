@@ -8,16 +8,16 @@ import {
   type IssuedLeaf,
   serverAuth,
   type TestAuthority,
-} from '../../support/authority.js';
-import { eventually } from '../../support/eventually.js';
+} from '../../support/authority.ts';
+import { eventually } from '../../support/eventually.ts';
 import {
   connect,
   credentialsOf,
   type TransportEndpoint,
   leafUri,
   testCluster,
-} from '../../support/transport-endpoint.js';
-import { openHonestEndpoint, openTestEndpoint, protocols, requireQuic, sharedTestAuthority } from './endpoints.js';
+} from '../../support/transport-endpoint.ts';
+import { openHonestEndpoint, openTestEndpoint, protocols, requireQuic, sharedTestAuthority } from './endpoints.ts';
 
 let authority: TestAuthority;
 let stranger: TestAuthority;

@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { eventually } from '../../support/eventually.js';
-import { runOnExit } from '../../support/run-on-exit.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
 
 const program = 'prometheus-alertmanager';
 export const withoutAlertmanager =

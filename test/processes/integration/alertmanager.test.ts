@@ -1,8 +1,8 @@
 /** Real nodes notify a real Alertmanager, and imitations of the other receivers. */
 import { expect, it } from 'vitest';
-import { imitatedTypes, imitateReceivers } from '../../support/receiver-imitations.js';
-import { startAlertmanager, withoutAlertmanager } from './alertmanager-process.js';
-import { poll, startHosts } from './notifying-hosts.js';
+import { imitatedTypes, imitateReceivers } from '../../support/receiver-imitations.ts';
+import { startAlertmanager, withoutAlertmanager } from './alertmanager-process.ts';
+import { poll, startHosts } from './notifying-hosts.ts';
 
 it.skipIf(withoutAlertmanager !== '')(
   `three senders give each healthy receiver one message, while one hangs and one rejects${withoutAlertmanager}`,

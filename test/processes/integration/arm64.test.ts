@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { it } from 'vitest';
-import { hasQuic } from '../../support/transport-endpoint.js';
-import { expectMixedNetwork, timeout } from './other-platform.js';
+import { hasQuic } from '../../support/transport-endpoint.ts';
+import { expectMixedNetwork, timeout } from './other-platform.ts';
 
 /** A program that runs Node.js for arm64, such as an emulator. */
 const arm64Node = process.env['STARLING_TEST_ARM64_NODE'] ?? '';

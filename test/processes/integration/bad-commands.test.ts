@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { runInProcess } from '../../support/command-in-process.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { runInProcess } from '../../support/command-in-process.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 type Changes = Readonly<Record<string, string>>;
@@ -138,7 +138,7 @@ describe('A command', () => {
   });
 
   it.each(['20.19.0', '24.21.0', '25.9.0'])('that runs in Node.js %s names the versions that work', async (version) => {
-    const source = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } }); (await import(${JSON.stringify(join(root, 'services', 'cli', 'setup.mjs'))})).requireNode();`;
+    const source = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } }); await import(${JSON.stringify(starling)});`;
     expect(await run(['--input-type=module', '-e', source])).toEqual({
       code: 1,
       output: expect.stringContaining(`Node.js 26 or newer is needed; this is ${version}`),

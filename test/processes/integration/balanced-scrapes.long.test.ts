@@ -10,13 +10,13 @@ import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { counterDelayMs } from '../../../services/telemetry/src/view/past/delayed-counters.js';
-import { isMachineOff, pageAt, type Story, storyOf, type TrueSeries } from '../../fleet/numbers/story.js';
-import { Dice } from '../../fleet/search/dice.js';
-import { eventually } from '../../support/eventually.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { type NodeProcess, ProcessNetwork, type Program } from './node-process.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { counterDelayMs } from '../../../services/telemetry/src/view/past/delayed-counters.ts';
+import { isMachineOff, pageAt, type Story, storyOf, type TrueSeries } from '../../fleet/numbers/story.ts';
+import { Dice } from '../../fleet/search/dice.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { type NodeProcess, ProcessNetwork, type Program } from './node-process.ts';
 
 interface Line {
   readonly metric: Readonly<Record<string, string>>;

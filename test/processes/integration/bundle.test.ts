@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 
-const cli = join(import.meta.dirname, '..', '..', '..', 'services', 'cli');
+const root = join(import.meta.dirname, '..', '..', '..');
 
 function writeChunk(folder: string, name: string, code: string): void {
   writeFileSync(join(folder, `bundle-${name}.js`), `(function (exports, require) {\n${code}\n})`);
@@ -14,11 +14,11 @@ function writeChunk(folder: string, name: string, code: string): void {
 function createCachedBundle(): string {
   const folder = mkdtempSync(join(tmpdir(), 'starling-bundle-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  copyFileSync(join(cli, 'bundle-loader.cjs'), join(folder, 'bundle.cjs'));
+  copyFileSync(join(root, 'scripts', 'bundle-loader.cjs'), join(folder, 'bundle.cjs'));
   writeChunk(folder, 'main', "console.log(require('./bundle-word.js').word);");
   writeChunk(folder, 'word', "exports.word = 'old';");
   writeFileSync(join(folder, 'start.cjs'), "require('./bundle.cjs').load();");
-  execFileSync(process.execPath, [join(cli, 'write-code-cache.cjs'), join(folder, 'bundle.cjs')]);
+  execFileSync(process.execPath, [join(root, 'scripts', 'write-code-cache.cjs'), join(folder, 'bundle.cjs')]);
   return folder;
 }
 
@@ -42,7 +42,7 @@ it('a bundle runs from its source if the files of its code cache are no code cac
 });
 
 it('V8 accepts the code cache of the node under the flags of the image', () => {
-  const dockerfile = readFileSync(join(cli, '..', '..', 'Dockerfile'), 'utf8');
+  const dockerfile = readFileSync(join(root, 'Dockerfile'), 'utf8');
   const entryPoint = /^ENTRYPOINT (.*services\/node\/.*)$/m.exec(dockerfile)?.[1] ?? '';
   const flags = (JSON.parse(entryPoint) as string[]).filter((word) => word.startsWith('--'));
   const reportCaches = `import vm from 'node:vm';
@@ -53,7 +53,7 @@ it('V8 accepts the code cache of the node under the flags of the image', () => {
       }
     };`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(reportCaches)}`;
-  const program = join(cli, '..', 'node', 'dist', 'bundle.js');
+  const program = join(root, 'services', 'node', 'dist', 'bundle.js');
   const { stderr } = spawnSync(process.execPath, [...flags, preload, program, '--help'], { env: {}, encoding: 'utf8' });
   expect(new Set(stderr.trim().split('\n'))).toEqual(new Set(['cached']));
 });

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { main } from '../../../services/cli/src/main.js';
-import { type NodeProcess, ProcessNetwork } from './node-process.js';
-import { get, poll } from './notifying-hosts.js';
+import { main } from '../../../services/cli/src/main.ts';
+import { type NodeProcess, ProcessNetwork } from './node-process.ts';
+import { get, poll } from './notifying-hosts.ts';
 
 /** A node ends when it takes more memory or CPU time than this. */
 export const caps = ['prlimit', `--data=${2 ** 30}`, '--cpu=60'];

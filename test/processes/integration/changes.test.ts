@@ -3,12 +3,12 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangesResponse, HistoryResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { ChangingMachine } from '../../../services/monitor/src/past/changes/machine.fixture.js';
-import { noRules } from '../../support/cluster-process.js';
-import { storeYear } from '../../support/stored-past.js';
-import { type NodeProcess, ProcessNetwork } from './node-process.js';
-import { NotificationServer } from './notification-server.js';
-import { get, poll, starling } from './notifying-hosts.js';
+import { ChangingMachine } from '../../../services/monitor/src/past/changes/machine.fixture.ts';
+import { noRules } from '../../support/cluster-process.ts';
+import { storeYear } from '../../support/stored-past.ts';
+import { type NodeProcess, ProcessNetwork } from './node-process.ts';
+import { NotificationServer } from './notification-server.ts';
+import { get, poll, starling } from './notifying-hosts.ts';
 
 const changesAt = async (host: NodeProcess): Promise<string[]> =>
   (await get<ChangesResponse>(host, '/v1/changes'))?.changes.map(({ text }) => text) ?? [];

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import { checksumOf } from '../../../services/monitor/src/alerting/notifications/address-checksum.js';
+import { checksumOf } from '../../../services/monitor/src/alerting/notifications/address-checksum.ts';
 
 export interface Channel {
   readonly address: string;

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { eventually } from '../../support/eventually.ts';
 
 const program = join(import.meta.dirname, '..', '..', '..', 'services', 'cli', 'bin', 'starling.mjs');
 const deadlineMs = 30_000;

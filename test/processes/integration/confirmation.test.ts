@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runInProcess } from '../../support/command-in-process.js';
+import { runInProcess } from '../../support/command-in-process.ts';
 
 const program = join(import.meta.dirname, '..', '..', '..', 'services', 'cli', 'bin', 'starling.mjs');
 const replaceRoot = `'${process.execPath}' '${program}' replace-root --dir operator --ssh-user root`;

@@ -8,12 +8,12 @@ import type { NodesResponse, RevocationsResponse, SelfResponse } from '@starling
 import { encodeRevocations, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { signEntry } from '@starling/gossip/format';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';
-import { checkSeed } from '../../../services/cli/src/hosts/seed-check.js';
-import { eventually } from '../../support/eventually.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { requestApi } from './node-process.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { HostFolder } from '../../../services/cli/src/hosts/host-folder.ts';
+import { checkSeed } from '../../../services/cli/src/hosts/seed-check.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { requestApi } from './node-process.ts';
 
 const command = join(import.meta.dirname, '..', '..', '..', 'services', 'cli', 'bin', 'starling.mjs');
 const deadlineMs = 90_000;

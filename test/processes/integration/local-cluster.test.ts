@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GatewayStatus, NodesResponse, Problem } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { type ClusterProcess, startCluster } from '../../support/cluster-process.js';
-import { eventually } from '../../support/eventually.js';
-import { argumentsOf, printed } from '../../support/printed-commands.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { type ClusterProcess, startCluster } from '../../support/cluster-process.ts';
+import { eventually } from '../../support/eventually.ts';
+import { argumentsOf, printed } from '../../support/printed-commands.ts';
 
 const deadlineMs = 30_000;
 let cluster: ClusterProcess;

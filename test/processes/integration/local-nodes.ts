@@ -4,16 +4,16 @@ import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse, PeersResponse } from '@starling/contract';
-import { openAuthority } from '../../../services/cli/src/authority/authority.js';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { gatewayName, LocalCluster } from '../../../services/cli/src/cluster/local-cluster.js';
-import type { ServiceProcess } from '../../../services/cli/src/cluster/service-process.js';
-import { type ClusterPaths, clusterPaths } from '../../../services/cli/src/cluster/cluster-paths.js';
-import type { IssuedLeaf } from '../../support/authority.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { eventually } from '../../support/eventually.js';
-import { sumOfMetric } from '../../support/exposition.js';
-import { type ApiClient, requestApi, cluster } from './node-process.js';
+import { openAuthority } from '../../../services/cli/src/authority/authority.ts';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { gatewayName, LocalCluster } from '../../../services/cli/src/cluster/local-cluster.ts';
+import type { ServiceProcess } from '../../../services/cli/src/cluster/service-process.ts';
+import { type ClusterPaths, clusterPaths } from '../../../services/cli/src/cluster/cluster-paths.ts';
+import type { IssuedLeaf } from '../../support/authority.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { eventually } from '../../support/eventually.ts';
+import { sumOfMetric } from '../../support/exposition.ts';
+import { type ApiClient, requestApi, cluster } from './node-process.ts';
 
 export class LocalNodes {
   readonly cluster: LocalCluster;

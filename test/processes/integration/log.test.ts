@@ -4,9 +4,9 @@ import { closeSync, constants, openSync, readdirSync } from 'node:fs';
 import { createServer, Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { eventually } from '../../support/eventually.js';
-import { nodeProgram, type Program, ProcessNetwork } from './node-process.js';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { eventually } from '../../support/eventually.ts';
+import { nodeProgram, type Program, ProcessNetwork } from './node-process.ts';
 
 let network: ProcessNetwork;
 const undo: (() => unknown)[] = [];

@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { noRules } from '../../support/cluster-process.js';
-import { eventually } from '../../support/eventually.js';
-import { mailModes, serveMail } from '../../support/mail-server.js';
-import { ProcessNetwork } from './node-process.js';
+import { noRules } from '../../support/cluster-process.ts';
+import { eventually } from '../../support/eventually.ts';
+import { mailModes, serveMail } from '../../support/mail-server.ts';
+import { ProcessNetwork } from './node-process.ts';
 
 it('three senders produce one mail when a problem fires, and one in the same thread when it resolves', async () => {
   const network = await ProcessNetwork.open();

@@ -15,16 +15,16 @@ import {
   toHex,
   type BundleRecord,
 } from '@starling/gossip';
-import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.js';
-import type { Hello, Message, RelayedBundle, Push } from '../../../services/gossip/src/format/message.js';
-import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
-import { openQuicTransport } from '../../../services/network/src/transport/quic-transport.js';
-import { openTcpTransport } from '../../../services/network/src/transport/tcp-transport.js';
-import type { Transport } from '../../../services/network/src/transport/transport.js';
-import type { IssuedLeaf } from '../../support/authority.js';
-import { eventually } from '../../support/eventually.js';
-import { hasQuic, type OpenedConnection, RecordingListener } from '../../support/transport-endpoint.js';
-import { cluster } from './node-process.js';
+import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import type { Hello, Message, RelayedBundle, Push } from '../../../services/gossip/src/format/message.ts';
+import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
+import { openQuicTransport } from '../../../services/network/src/transport/quic-transport.ts';
+import { openTcpTransport } from '../../../services/network/src/transport/tcp-transport.ts';
+import type { Transport } from '../../../services/network/src/transport/transport.ts';
+import type { IssuedLeaf } from '../../support/authority.ts';
+import { eventually } from '../../support/eventually.ts';
+import { hasQuic, type OpenedConnection, RecordingListener } from '../../support/transport-endpoint.ts';
+import { cluster } from './node-process.ts';
 
 /** A long-term key and its node id. */
 export interface Key {

@@ -4,9 +4,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FindingsResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { openNetwork, run, startCapped, urlOf } from './capped-node.js';
-import type { NodeProcess, ProcessNetwork } from './node-process.js';
-import { get, poll } from './notifying-hosts.js';
+import { openNetwork, run, startCapped, urlOf } from './capped-node.ts';
+import type { NodeProcess, ProcessNetwork } from './node-process.ts';
+import { get, poll } from './notifying-hosts.ts';
 
 const starling = join(import.meta.dirname, '../../../services/cli/bin/starling.mjs');
 

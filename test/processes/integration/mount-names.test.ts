@@ -1,8 +1,8 @@
 /** Real mounts whose paths are not ASCII, in a mount namespace of the node. */
 import { spawnSync } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { ProcessNetwork } from './node-process.js';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessNetwork } from './node-process.ts';
 
 /**
  * Each mount is a tenth fuller than the mount before. The node asks a tmpfs itself, but runs `stat` for a tmpfs below a file

@@ -10,13 +10,13 @@ import { createEngine, type Engine, type Output, seededRandom } from '@starling/
 import { build } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { createTestAuthority } from '../../support/authority.js';
-import { eventually } from '../../support/eventually.js';
-import { isThorough } from '../../support/repetitions.js';
-import { credentialsOf, leafUri, openEndpoint } from '../../support/transport-endpoint.js';
-import { failedIn, LocalNodes } from './local-nodes.js';
-import { MaliciousPeer } from './malicious-peer.js';
-import { ProcessNetwork } from './node-process.js';
+import { createTestAuthority } from '../../support/authority.ts';
+import { eventually } from '../../support/eventually.ts';
+import { isThorough } from '../../support/repetitions.ts';
+import { credentialsOf, leafUri, openEndpoint } from '../../support/transport-endpoint.ts';
+import { failedIn, LocalNodes } from './local-nodes.ts';
+import { MaliciousPeer } from './malicious-peer.ts';
+import { ProcessNetwork } from './node-process.ts';
 
 const size = isThorough ? 12 : 8;
 const ratio = 0.3;

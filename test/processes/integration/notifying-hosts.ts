@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { FindingsResponse } from '@starling/contract';
 import { expect, onTestFinished } from 'vitest';
-import { noRules } from '../../support/cluster-process.js';
-import { type NodeProcess, ProcessNetwork } from './node-process.js';
+import { noRules } from '../../support/cluster-process.ts';
+import { type NodeProcess, ProcessNetwork } from './node-process.ts';
 
 export const poll = { timeout: 90_000, interval: 250 };
 const command = join(import.meta.dirname, '../../../services/cli/bin/starling.mjs');

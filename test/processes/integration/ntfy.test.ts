@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process';
 import type { NodesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { isInstalled } from '../../support/installed.mjs';
-import { ntfyCommand, ntfyOrigin, readNtfyMessages } from '../../support/ntfy.js';
-import { ProcessNetwork, requestApi } from './node-process.js';
+import { ntfyCommand, ntfyOrigin, readNtfyMessages } from '../../support/ntfy.ts';
+import { ProcessNetwork, requestApi } from './node-process.ts';
 
 const rule = 'the address must end with a topic';
 

@@ -5,10 +5,10 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { noRules } from '../../support/cluster-process.js';
-import { serveMail } from '../../support/mail-server.js';
-import { ProcessNetwork } from './node-process.js';
-import { poll, starling } from './notifying-hosts.js';
+import { noRules } from '../../support/cluster-process.ts';
+import { serveMail } from '../../support/mail-server.ts';
+import { ProcessNetwork } from './node-process.ts';
+import { poll, starling } from './notifying-hosts.ts';
 
 it('a warning reaches only the team, and the pager gets a critical incident and its acknowledgement', async () => {
   const network = await ProcessNetwork.open();

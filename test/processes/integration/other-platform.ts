@@ -1,7 +1,7 @@
 import type { PeersResponse } from '@starling/contract';
 import { expect, onTestFinished } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { type NodeProcess, type Program, ProcessNetwork } from './node-process.js';
+import { eventually } from '../../support/eventually.ts';
+import { type NodeProcess, type Program, ProcessNetwork } from './node-process.ts';
 
 /** An emulated processor is about ten times slower. */
 const deadlineMs = 400_000;

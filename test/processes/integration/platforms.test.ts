@@ -1,8 +1,8 @@
 /** A node on a platform without a QUIC library, together with nodes that have one. */
 import { spawnSync } from 'node:child_process';
 import { it } from 'vitest';
-import { hasQuic } from '../../support/transport-endpoint.js';
-import { expectMixedNetwork, timeout } from './other-platform.js';
+import { hasQuic } from '../../support/transport-endpoint.ts';
+import { expectMixedNetwork, timeout } from './other-platform.ts';
 
 const emptyProc = ['unshare', '--mount', 'sh', '-c', 'mount -t tmpfs none /proc && exec "$0" "$@"'];
 const canHideProc = spawnSync(emptyProc[0] as string, [...emptyProc.slice(1), 'true']).status === 0;

@@ -14,13 +14,13 @@ import {
 import { signEntry } from '@starling/gossip/format';
 import { maxPackedPolicyBytes, packPolicy, policyEntryKey, policyKind } from '@starling/monitor/policy';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { main } from '../../../services/cli/src/main.js';
-import { saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { createSigner } from '../../../services/telemetry/src/replicated/replicated.fixture.js';
-import { argumentsOf, expectAdditionsIn, printedEdits } from '../../support/printed-commands.js';
-import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
-import { findingsOf, get, poll } from './notifying-hosts.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { main } from '../../../services/cli/src/main.ts';
+import { saveGateway } from '../../../services/cli/src/saved-gateway.ts';
+import { createSigner } from '../../../services/telemetry/src/replicated/replicated.fixture.ts';
+import { argumentsOf, expectAdditionsIn, printedEdits } from '../../support/printed-commands.ts';
+import { cluster, type NodeProcess, ProcessNetwork } from './node-process.ts';
+import { findingsOf, get, poll } from './notifying-hosts.ts';
 
 let network: ProcessNetwork;
 let operator: OperatorFolder;

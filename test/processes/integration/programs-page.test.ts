@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { noRules } from '../../support/cluster-process.js';
-import { eventually } from '../../support/eventually.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { LocalNodes } from './local-nodes.js';
+import { noRules } from '../../support/cluster-process.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { LocalNodes } from './local-nodes.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const page = readFileSync(join(root, 'docs', 'reference', 'programs.md'), 'utf8');

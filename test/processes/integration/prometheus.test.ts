@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { eventually } from '../../support/eventually.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { LocalNodes } from './local-nodes.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { LocalNodes } from './local-nodes.ts';
 
 const alerts = join(import.meta.dirname, '..', '..', '..', 'docs', 'monitoring', 'alerts.yaml');
 const skipReason = spawnSync('prometheus', ['--version']).status === 0 ? '' : ' (skipped: no prometheus on the PATH)';

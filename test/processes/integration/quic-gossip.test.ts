@@ -1,8 +1,8 @@
 /** The test of real nodes in `npm test`. It needs no root and no other program. */
 import type { PeersResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { hasQuic } from '../../support/transport-endpoint.js';
-import { type NodeProcess, ProcessNetwork } from './node-process.js';
+import { hasQuic } from '../../support/transport-endpoint.ts';
+import { type NodeProcess, ProcessNetwork } from './node-process.ts';
 
 async function statesSeenBy(node: NodeProcess): Promise<string[]> {
   return (await node.nodes()).map(({ name, state }) => `${name} ${state}`).sort();

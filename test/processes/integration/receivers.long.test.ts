@@ -2,11 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it, type TestContext } from 'vitest';
-import { fillQueues, queueSettings } from '../compatibility/programs.js';
-import { serveTwoChannels } from './channel-server.js';
-import { cluster, ProcessNetwork, writeLeaf } from './node-process.js';
-import { NotificationServer } from './notification-server.js';
-import { findingsOf, get, poll, starling } from './notifying-hosts.js';
+import { fillQueues, queueSettings } from '../compatibility/programs.ts';
+import { serveTwoChannels } from './channel-server.ts';
+import { cluster, ProcessNetwork, writeLeaf } from './node-process.ts';
+import { NotificationServer } from './notification-server.ts';
+import { findingsOf, get, poll, starling } from './notifying-hosts.ts';
 
 const options = { timeout: 400_000, concurrent: true };
 const plaintext = { STARLING_API_PLAINTEXT: 'true' };

@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { build } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openIdentity } from '../../../services/network/src/identity/identity.js';
-import { eventually } from '../../support/eventually.js';
-import { ProcessNetwork } from './node-process.js';
-import { isThorough } from '../../support/repetitions.js';
+import { openIdentity } from '../../../services/network/src/identity/identity.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessNetwork } from './node-process.ts';
+import { isThorough } from '../../support/repetitions.ts';
 
 /** Parallel processes, and identities per process, each in its own directory: starting Node.js takes most of the time. */
 const lanes = 2;
@@ -39,7 +39,7 @@ beforeAll(async () => {
   await build({
     configFile: false,
     logLevel: 'silent',
-    ssr: { noExternal: true, resolve: { conditions: ['source'] } },
+    ssr: { noExternal: true },
     build: {
       ssr: join(import.meta.dirname, '..', '..', '..', 'services', 'network', 'src', 'identity', 'identity.ts'),
       outDir: folder,

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { ProcessNetwork } from './node-process.js';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessNetwork } from './node-process.ts';
 
 it('a retired node completes its farewell although the service manager stops it meanwhile', async () => {
   const network = await ProcessNetwork.open();

@@ -4,12 +4,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';
-import { runInProcess } from '../../support/command-in-process.js';
-import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { HostFolder } from '../../../services/cli/src/hosts/host-folder.ts';
+import { runInProcess } from '../../support/command-in-process.ts';
+import { eventually } from '../../support/eventually.ts';
 import { findProgram } from '../../support/installed.mjs';
-import { runOnExit } from '../../support/run-on-exit.js';
+import { runOnExit } from '../../support/run-on-exit.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const starling = join(root, 'services', 'cli', 'bin', 'starling.mjs');

@@ -9,17 +9,17 @@ import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
 import { TimerScheduler } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { ConfigurationFiles } from '../../../services/monitor/src/traffic/entrances/servers/configuration.js';
-import { addCounts, noCounts } from '../../../services/monitor/src/traffic/requests/counts.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { ConfigurationFiles } from '../../../services/monitor/src/traffic/entrances/servers/configuration.ts';
+import { addCounts, noCounts } from '../../../services/monitor/src/traffic/requests/counts.ts';
 import {
   planOfCaddy,
   planOfHaproxy,
   planOfTraefik,
-} from '../../../services/monitor/src/traffic/requests/router-metrics.js';
-import { planOfApache, planOfNginx } from '../../../services/monitor/src/traffic/requests/server-logs.js';
-import { openSource, type SourcePlan } from '../../../services/monitor/src/traffic/requests/sources.js';
-import { startSystemTimer, systemClock as clock } from '../../../services/network/src/clock.js';
+} from '../../../services/monitor/src/traffic/requests/router-metrics.ts';
+import { planOfApache, planOfNginx } from '../../../services/monitor/src/traffic/requests/server-logs.ts';
+import { openSource, type SourcePlan } from '../../../services/monitor/src/traffic/requests/sources.ts';
+import { startSystemTimer, systemClock as clock } from '../../../services/network/src/clock.ts';
 import { isInstalled } from '../../support/installed.mjs';
 
 interface Setup {

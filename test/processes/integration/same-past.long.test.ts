@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { HistoryResponse, IncidentInfo, NodesResponse } from '@starling/contract';
 import { it, type TestContext } from 'vitest';
-import { noRules } from '../../support/cluster-process.js';
-import { type NodeProcess, ProcessNetwork } from './node-process.js';
-import { NotificationServer } from './notification-server.js';
-import { get, poll as shortPoll, starling } from './notifying-hosts.js';
+import { noRules } from '../../support/cluster-process.ts';
+import { type NodeProcess, ProcessNetwork } from './node-process.ts';
+import { NotificationServer } from './notification-server.ts';
+import { get, poll as shortPoll, starling } from './notifying-hosts.ts';
 
 const options = { timeout: 600_000, concurrent: true };
 const poll = { ...shortPoll, timeout: 200_000, interval: 500 };

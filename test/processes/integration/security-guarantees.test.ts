@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import type { RecordResponse } from '@starling/contract';
 import { decodeBundle, signingInputOfBundle, signatureOfBundle } from '@starling/gossip';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { openRawClient } from '../conformance/raw-client.js';
-import { createTestAuthority, type IssuedLeaf } from '../../support/authority.js';
-import { eventually } from '../../support/eventually.js';
-import { credentialOf, firstRecords, MaliciousPeer, newKey, createSampleRecord, signBundle } from './malicious-peer.js';
-import { requestApi, cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
+import { openRawClient } from '../conformance/raw-client.ts';
+import { createTestAuthority, type IssuedLeaf } from '../../support/authority.ts';
+import { eventually } from '../../support/eventually.ts';
+import { credentialOf, firstRecords, MaliciousPeer, newKey, createSampleRecord, signBundle } from './malicious-peer.ts';
+import { requestApi, cluster, type NodeProcess, ProcessNetwork } from './node-process.ts';
 
 let network: ProcessNetwork;
 let alpha: NodeProcess;

@@ -1,9 +1,9 @@
 /** Sources that fail on one node, as another node sees them. */
 import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Machine } from '../../../services/telemetry/src/measuring/machine.fixture.js';
-import { eventually } from '../../support/eventually.js';
-import { type NodeProcess, ProcessNetwork } from './node-process.js';
+import { Machine } from '../../../services/telemetry/src/measuring/machine.fixture.ts';
+import { eventually } from '../../support/eventually.ts';
+import { type NodeProcess, ProcessNetwork } from './node-process.ts';
 
 let network: ProcessNetwork;
 let machine: Machine;

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { loadedModulesIn, moduleLoggingFlags } from '../../support/loaded-modules.js';
-import { type NodeProcess, nodeProgram, ProcessNetwork, requestApi } from './node-process.js';
+import { loadedModulesIn, moduleLoggingFlags } from '../../support/loaded-modules.ts';
+import { type NodeProcess, nodeProgram, ProcessNetwork, requestApi } from './node-process.ts';
 
 /** Prints the path of each chunk that the bundle's loader reads. */
 const chunkLogger = `
@@ -76,9 +76,9 @@ it('a node with telemetry only loads no file of the monitor until a request need
   const full = await network.start('full');
   const settings = { NODE_OPTIONS: moduleLoggingFlags.join(' '), STARLING_TELEMETRY_ONLY: 'true' };
   const program = await network.prepare('sensor', [full.address], settings);
-  const sensor = network.run({ ...program, script: join(dirname(nodeProgram), 'main.js') });
+  const sensor = network.run({ ...program, script: join(dirname(nodeProgram), '..', 'src', 'main.ts') });
   const loadedFrom = (folder: RegExp): string[] => loadedModulesIn(sensor.output).filter((file) => folder.test(file));
-  const monitorFolders = /^services\/(monitor|node\/dist\/monitor)\//;
+  const monitorFolders = /^services\/(monitor|node\/src\/monitor)\//;
   await sensor.self();
 
   const scrape = async (path: string): Promise<string> =>
@@ -88,12 +88,12 @@ it('a node with telemetry only loads no file of the monitor until a request need
   expect((await sensor.nodes()).map(({ name }) => name).sort()).toEqual(['full', 'sensor']);
   expect(await sensor.get('/v1/history')).toHaveProperty('series');
   expect(await sensor.get('/v1/incidents')).toBeNull();
-  await expect.poll(() => loadedModulesIn(sensor.output)).toContain('services/node/dist/api/api-server.js');
+  await expect.poll(() => loadedModulesIn(sensor.output)).toContain('services/node/src/api/api-server.ts');
   expect(loadedFrom(monitorFolders)).toEqual([]);
 
   await expect.poll(() => sensor.get('/v1/nodes/full/records/rules')).toMatchObject({ state: 'readable' });
   expect(await sensor.get('/v1/nodes?at=1s')).toHaveProperty('findings');
   expect(await sensor.get('/v1/events')).toHaveProperty('events');
-  await expect.poll(() => loadedFrom(monitorFolders)).toContain('services/monitor/dist/record-kinds.js');
+  await expect.poll(() => loadedFrom(monitorFolders)).toContain('services/monitor/src/record-kinds.ts');
   expect(loadedFrom(/node-features|@kubernetes/)).toEqual([]);
 });

@@ -4,10 +4,10 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangesResponse, PolicyResponse, SilencesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { caps, openNetwork, run, startCapped, urlOf } from './capped-node.js';
-import { cluster, type NodeProcess } from './node-process.js';
-import { get, poll } from './notifying-hosts.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { caps, openNetwork, run, startCapped, urlOf } from './capped-node.ts';
+import { cluster, type NodeProcess } from './node-process.ts';
+import { get, poll } from './notifying-hosts.ts';
 
 const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
 const policyText = (above: number): string =>

@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
-import { defaultRules, type Rules } from '../../../services/monitor/src/core/rules/rules.js';
-import { ConsumerMonitor } from '../../../services/monitor/src/host/consumers/monitor.js';
-import { Machine, readerAt, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.js';
-import { eventually } from '../../support/eventually.js';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
+import { defaultRules, type Rules } from '../../../services/monitor/src/core/rules/rules.ts';
+import { ConsumerMonitor } from '../../../services/monitor/src/host/consumers/monitor.ts';
+import { Machine, readerAt, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.ts';
+import { eventually } from '../../support/eventually.ts';
 
 const rules: Rules = Object.fromEntries(
   Object.entries(defaultRules as Rules).map(([name, rule]) => [

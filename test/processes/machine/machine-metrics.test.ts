@@ -3,10 +3,10 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { metricId } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.js';
-import { eventually } from '../../support/eventually.js';
+import { telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.ts';
+import { eventually } from '../../support/eventually.ts';
 import { isInstalled } from '../../support/installed.mjs';
-import type { Reading } from '../../../services/telemetry/src/feature/feature.js';
+import type { Reading } from '../../../services/telemetry/src/feature/feature.ts';
 
 const run = (command: string, ...args: string[]) => execFileSync(command, args, { encoding: 'utf8', timeout: 10_000 });
 /** Empty if the file does not exist. Some kernels have no /proc/pressure. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { describeImage } from '../../../services/cli/packaging/components.mjs';
+import { describeImage } from '../../../scripts/packaging/components.mjs';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const quicBinary = join(root, 'node_modules', '@matrixai', 'quic-linux-x64', 'node.napi.node');

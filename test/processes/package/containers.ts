@@ -6,8 +6,8 @@ import { type ChildProcess, execFile } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { Namespace } from '../../hosts/incidents/fleet/namespace.js';
-import { eventually } from '../../support/eventually.js';
+import { Namespace } from '../../hosts/incidents/fleet/namespace.ts';
+import { eventually } from '../../support/eventually.ts';
 
 export interface Result {
   readonly code: number;

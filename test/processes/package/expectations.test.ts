@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ExpectationMonitor } from '../../../services/monitor/src/host/expectations/monitor.js';
-import type { Host } from '../../../services/telemetry/src/machine/host.js';
-import { openMachine } from '../../../services/telemetry/src/machine/machine.js';
-import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.js';
-import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
-import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.js';
+import { ExpectationMonitor } from '../../../services/monitor/src/host/expectations/monitor.ts';
+import type { Host } from '../../../services/telemetry/src/machine/host.ts';
+import { openMachine } from '../../../services/telemetry/src/machine/machine.ts';
+import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.ts';
+import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.ts';
+import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.ts';
 import { isInstalled } from '../../support/installed.mjs';
-import { Containers } from './containers.js';
+import { Containers } from './containers.ts';
 
 const units = `
   cd /etc/systemd/system

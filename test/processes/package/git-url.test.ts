@@ -2,8 +2,8 @@
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { expectLiveCluster, install, root, run, scratch } from './installed-package.js';
-import { expectWorkingExample } from './library-example.js';
+import { expectLiveCluster, install, root, run, scratch } from './installed-package.ts';
+import { expectWorkingExample } from './library-example.ts';
 
 describe('A git URL', () => {
   const repository = join(scratch, 'repository');

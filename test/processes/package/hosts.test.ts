@@ -6,12 +6,12 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { NodesResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildPackages } from '../../../services/cli/packaging/build.mjs';
-import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.js';
-import { eventually } from '../../support/eventually.js';
+import { buildPackages } from '../../../scripts/packaging/build.mjs';
+import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.ts';
+import { eventually } from '../../support/eventually.ts';
 import { isInstalled } from '../../support/installed.mjs';
-import { printed } from '../../support/printed-commands.js';
-import { Containers } from './containers.js';
+import { printed } from '../../support/printed-commands.ts';
+import { Containers } from './containers.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const deadlineMs = 60_000;

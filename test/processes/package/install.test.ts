@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodesResponse } from '@starling/contract';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { eventually } from '../../support/eventually.ts';
 import {
   emptyFolder,
   expectLiveCluster,
@@ -16,9 +16,9 @@ import {
   scratch,
   start,
   startDeadlineMs,
-} from './installed-package.js';
-import { expectTypes, expectWorkingExample } from './library-example.js';
-import { expectWorkingBundles, expectWorkingThreads, expectWorkingUnitTest } from './library-hosting.js';
+} from './installed-package.ts';
+import { expectTypes, expectWorkingExample } from './library-example.ts';
+import { expectWorkingBundles, expectWorkingThreads, expectWorkingUnitTest } from './library-hosting.ts';
 
 const manifestOf = (folder: string) =>
   JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as {

@@ -6,10 +6,10 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { NodesResponse, PeersResponse } from '@starling/contract';
 import { expect, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { eventually } from '../../support/eventually.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { hasQuic } from '../../support/transport-endpoint.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { hasQuic } from '../../support/transport-endpoint.ts';
 
 export const root = join(import.meta.dirname, '..', '..', '..');
 const maxInstalledMegabytes = 40;

@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { eventually } from '../../support/eventually.js';
-import { commandsOf, example } from '../../support/library-manual.js';
-import { emptyFolder, environment, root, run, startDeadlineMs } from './installed-package.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { eventually } from '../../support/eventually.ts';
+import { commandsOf, example } from '../../support/library-manual.ts';
+import { emptyFolder, environment, root, run, startDeadlineMs } from './installed-package.ts';
 
 /** Follows the manual of the library. Both programs must end by themselves, and print nothing but their values. */
 export async function expectWorkingExample(folder: string): Promise<void> {

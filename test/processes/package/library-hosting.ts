@@ -4,10 +4,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { commandsOf, unitTest } from '../../support/library-manual.js';
-import { hasQuic } from '../../support/transport-endpoint.js';
-import { emptyFolder, environment, run } from './installed-package.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { commandsOf, unitTest } from '../../support/library-manual.ts';
+import { hasQuic } from '../../support/transport-endpoint.ts';
+import { emptyFolder, environment, run } from './installed-package.ts';
 
 const esbuild = 'esbuild@0.28.2';
 const fallback = 'This member uses TCP instead of QUIC.';

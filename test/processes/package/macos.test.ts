@@ -4,9 +4,9 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { expectMixedNetwork, timeout } from '../integration/other-platform.js';
-import { emptyFolder, environment, install, root, run, scratch, start, startDeadlineMs } from './installed-package.js';
+import { eventually } from '../../support/eventually.ts';
+import { expectMixedNetwork, timeout } from '../integration/other-platform.ts';
+import { emptyFolder, environment, install, root, run, scratch, start, startDeadlineMs } from './installed-package.ts';
 
 const likeMacos = join(root, 'test', 'support', 'like-macos.sh');
 const reason = spawnSync(likeMacos, ['true']).status === 0 ? '' : ' (skipped: the namespace needs root on Linux)';

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { buildPackages } from '../../../services/cli/packaging/build.mjs';
-import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.js';
-import { InstallPage, ntfyProgram } from '../../support/install-page.js';
+import { buildPackages } from '../../../scripts/packaging/build.mjs';
+import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.ts';
+import { InstallPage, ntfyProgram } from '../../support/install-page.ts';
 import { isInstalled } from '../../support/installed.mjs';
-import { Containers } from './containers.js';
+import { Containers } from './containers.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const canRun = canMakeNamespaces && isInstalled('apt-get') && process.arch === 'x64';

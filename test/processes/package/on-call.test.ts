@@ -6,13 +6,13 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { buildPackages } from '../../../services/cli/packaging/build.mjs';
-import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.js';
-import { eventually } from '../../support/eventually.js';
+import { buildPackages } from '../../../scripts/packaging/build.mjs';
+import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.ts';
+import { eventually } from '../../support/eventually.ts';
 import { isInstalled } from '../../support/installed.mjs';
 import { findBrowser } from '../ui/browser-path.mjs';
-import { closeBrowser } from '../ui/browser.js';
-import { Containers } from './containers.js';
+import { closeBrowser } from '../ui/browser.ts';
+import { Containers } from './containers.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const deadlineMs = 120_000;

@@ -10,18 +10,18 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { eventually } from '../../support/eventually.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { eventually } from '../../support/eventually.ts';
 import {
   demoWalkthrough,
   notificationWalkthrough,
   operatorWalkthrough,
   optionsWalkthrough,
   type ReadmeStep,
-} from '../../support/readme-commands.js';
-import { runsEverything } from '../../support/repetitions.js';
-import { runOnExit } from '../../support/run-on-exit.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../ui/browser.js';
+} from '../../support/readme-commands.ts';
+import { runsEverything } from '../../support/repetitions.ts';
+import { runOnExit } from '../../support/run-on-exit.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../ui/browser.ts';
 
 const cloneScript = join(import.meta.dirname, '..', '..', 'support', 'unusual-clone.sh');
 const deadlineMs = 180_000;

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { fileEditor, serveEditor } from '../../../services/cli/src/policy/editor.js';
-import { expectReadable } from './accessibility.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
-import { type StandIn, startStandIn } from './stand-in.js';
+import { fileEditor, serveEditor } from '../../../services/cli/src/policy/editor.ts';
+import { expectReadable } from './accessibility.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
+import { type StandIn, startStandIn } from './stand-in.ts';
 
 describe.skipIf(browserSkipReason !== '')(`The daily tasks${browserSkipReason}`, () => {
   let folder: string;

@@ -1,10 +1,10 @@
 /** Does what the demo's screens say, as soon as they say it, in a real browser and with ten real nodes. */
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type ClusterProcess, startCluster } from '../../support/cluster-process.js';
-import { eventually } from '../../support/eventually.js';
-import { argumentsOf } from '../../support/printed-commands.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
+import { type ClusterProcess, startCluster } from '../../support/cluster-process.ts';
+import { eventually } from '../../support/eventually.ts';
+import { argumentsOf } from '../../support/printed-commands.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 
 const deadlineMs = 120_000;
 const title = 'shop is down; database on node-5 keeps its clients waiting';

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { paths, type PolicyResponse, type SilencesResponse } from '@starling/contract';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { serveEditor, signingEditor } from '../../../services/cli/src/policy/editor.js';
-import { deadlineMs, fillQueues, queueSettings, run, startGateway, today } from '../compatibility/programs.js';
-import { cluster, type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
-import { expectReadable } from './accessibility.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { serveEditor, signingEditor } from '../../../services/cli/src/policy/editor.ts';
+import { deadlineMs, fillQueues, queueSettings, run, startGateway, today } from '../compatibility/programs.ts';
+import { cluster, type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
+import { expectReadable } from './accessibility.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 
 const poll = { timeout: deadlineMs };
 let network: ProcessNetwork;

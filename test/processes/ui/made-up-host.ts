@@ -1,12 +1,12 @@
 /** One made-up host on which Docker Compose runs a web shop and a few other applications. */
 import type { HostServicesResponse } from '@starling/contract';
-import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
-import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
-import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.js';
-import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.js';
-import { votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
-import type { MadeUpNode } from './made-up-node.js';
-import { checksOf, type MadeUpSystem, voteOf, workingUse } from './made-up-shop.js';
+import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.ts';
+import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.ts';
+import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.ts';
+import { votesKind } from '../../../services/monitor/src/traffic/checks/record.ts';
+import type { MadeUpNode } from './made-up-node.ts';
+import { checksOf, type MadeUpSystem, voteOf, workingUse } from './made-up-shop.ts';
 
 /** The name, the image, the port and the megabytes of memory of each container. */
 const containers = [

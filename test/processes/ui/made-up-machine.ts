@@ -1,7 +1,7 @@
 /** A made-up machine with the metrics of a real one, computed from a few properties. */
 import type { MetricDefinition, Random } from '@starling/gossip';
-import { counter, gauge, rounding } from '../../../services/telemetry/src/measuring/reading.js';
-import type { Reading } from '../../../services/telemetry/src/feature/feature.js';
+import { counter, gauge, rounding } from '../../../services/telemetry/src/measuring/reading.ts';
+import type { Reading } from '../../../services/telemetry/src/feature/feature.ts';
 
 export class Machine {
   /** Unix time. */

@@ -6,13 +6,13 @@ import {
   clusterTagOf,
   makeCredential,
   verifyCredential,
-} from '../../../services/network/src/certificates/credential.js';
-import { MadeUpHost } from './made-up-host.js';
-import { MadeUpNode, type MadeUpNodeOptions, newVersion, zones } from './made-up-node.js';
-import { branchIdentities, MadeUpOverlay } from './made-up-overlay.js';
-import { MadeUpShop, type MadeUpSystem, type ShopFault, shopMachines } from './made-up-shop.js';
-import { plantTiers } from './made-up-tiers.js';
-import { MadeUpView } from './made-up-view.js';
+} from '../../../services/network/src/certificates/credential.ts';
+import { MadeUpHost } from './made-up-host.ts';
+import { MadeUpNode, type MadeUpNodeOptions, newVersion, zones } from './made-up-node.ts';
+import { branchIdentities, MadeUpOverlay } from './made-up-overlay.ts';
+import { MadeUpShop, type MadeUpSystem, type ShopFault, shopMachines } from './made-up-shop.ts';
+import { plantTiers } from './made-up-tiers.ts';
+import { MadeUpView } from './made-up-view.ts';
 
 export const situations = {
   healthy: 'nothing is wrong',

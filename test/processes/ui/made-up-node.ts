@@ -21,15 +21,15 @@ import { encodeRecap, recapKind, recapSteps } from '@starling/telemetry/history/
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
-import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
-import { defaultRules } from '../../../services/monitor/src/core/rules/rules.js';
-import { TimeLeft } from '../../../services/monitor/src/host/forecasts/time-left.js';
-import type { NodeProof } from '../../../services/telemetry/src/view/network-reader.js';
-import { gauge, rounding } from '../../../services/telemetry/src/measuring/reading.js';
-import { keyOfSeed } from '../../support/seeded-key.js';
-import { fastMetrics, Machine } from './made-up-machine.js';
-import type { Reading } from '../../../services/telemetry/src/feature/feature.js';
+import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
+import { defaultRules } from '../../../services/monitor/src/core/rules/rules.ts';
+import { TimeLeft } from '../../../services/monitor/src/host/forecasts/time-left.ts';
+import type { NodeProof } from '../../../services/telemetry/src/view/network-reader.ts';
+import { gauge, rounding } from '../../../services/telemetry/src/measuring/reading.ts';
+import { keyOfSeed } from '../../support/seeded-key.ts';
+import { fastMetrics, Machine } from './made-up-machine.ts';
+import type { Reading } from '../../../services/telemetry/src/feature/feature.ts';
 
 /** Neighbours in this list are in different regions. */
 export const zones = ['eu-west-1a', 'us-east-2a', 'eu-west-1b', 'us-east-2b'] as const;

@@ -1,7 +1,7 @@
 /** The connections of all nodes of a made-up network, and what the nodes would publish about these connections. */
 import { groupBy, type NetworkResponse, type TcpReason } from '@starling/contract';
-import { attachmentOf } from '../../../services/monitor/src/members/links/attachment.js';
-import type { MadeUpNode, MadeUpNodeOptions } from './made-up-node.js';
+import { attachmentOf } from '../../../services/monitor/src/members/links/attachment.ts';
+import type { MadeUpNode, MadeUpNodeOptions } from './made-up-node.ts';
 
 const towns = ['bremen', 'graz', 'lyon', 'malmo', 'porto', 'turin', 'ghent', 'brno'];
 

@@ -12,22 +12,22 @@ import {
 import { completeFinding } from '@starling/monitor/core/findings/finder';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { notificationsKind } from '@starling/monitor/records/notification-records';
-import { toListedChange } from '../../../services/monitor/src/past/changes/change-types.js';
-import { type JournalEntry, journalKind, makeChange } from '../../../services/monitor/src/past/changes/record.js';
-import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.js';
-import { stripSlots } from '../../../services/monitor/src/platform/probes/strip.js';
-import { type CheckTarget, parseTarget } from '../../../services/monitor/src/platform/probes/target.js';
-import type { ServiceCheck } from '../../../services/monitor/src/core/policy/check-definition.js';
-import { type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
-import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.js';
-import { expectationsKind } from '../../../services/monitor/src/host/expectations/record.js';
-import { longSpans, monthKind } from '../../../services/telemetry/src/history/format/long-recap.js';
-import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.js';
-import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
-import { workloadsKind } from '../../../services/monitor/src/records/kubernetes/workloads-record.js';
-import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
-import { callsOf, teamWorkloads } from './made-up-cluster.js';
-import type { MadeUpNode } from './made-up-node.js';
+import { toListedChange } from '../../../services/monitor/src/past/changes/change-types.ts';
+import { type JournalEntry, journalKind, makeChange } from '../../../services/monitor/src/past/changes/record.ts';
+import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.ts';
+import { stripSlots } from '../../../services/monitor/src/platform/probes/strip.ts';
+import { type CheckTarget, parseTarget } from '../../../services/monitor/src/platform/probes/target.ts';
+import type { ServiceCheck } from '../../../services/monitor/src/core/policy/check-definition.ts';
+import { type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.ts';
+import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.ts';
+import { expectationsKind } from '../../../services/monitor/src/host/expectations/record.ts';
+import { longSpans, monthKind } from '../../../services/telemetry/src/history/format/long-recap.ts';
+import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.ts';
+import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
+import { workloadsKind } from '../../../services/monitor/src/records/kubernetes/workloads-record.ts';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.ts';
+import { callsOf, teamWorkloads } from './made-up-cluster.ts';
+import type { MadeUpNode } from './made-up-node.ts';
 
 export type ShopFault = 'web-server' | 'leak' | 'dns' | 'database' | 'path' | 'workload' | 'crowd';
 

@@ -1,8 +1,8 @@
 /** Gives the pools of a large made-up fleet their learned dependencies. The port of one database machine is closed. */
-import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.js';
-import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
-import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
-import type { MadeUpNode } from './made-up-node.js';
+import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.ts';
+import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.ts';
+import type { MadeUpNode } from './made-up-node.ts';
 
 const tiers: Readonly<Record<string, { readonly port: number; readonly needs: readonly string[] }>> = {
   edge: { port: 443, needs: ['api', 'checkout'] },

@@ -1,9 +1,9 @@
 /** Makes up the spreading of a record over the connections of a made-up network. */
 import type { TraceResponse } from '@starling/contract';
-import { isReporter, maxReporters, traceIntervalMs } from '../../../services/network/src/traces/sample.js';
-import type { MadeUpNode } from './made-up-node.js';
-import type { MadeUpOverlay } from './made-up-overlay.js';
-import type { MadeUpView } from './made-up-view.js';
+import { isReporter, maxReporters, traceIntervalMs } from '../../../services/network/src/traces/sample.ts';
+import type { MadeUpNode } from './made-up-node.ts';
+import type { MadeUpOverlay } from './made-up-overlay.ts';
+import type { MadeUpView } from './made-up-view.ts';
 
 /** The machines take turns unless `wantedOrigin` is given. The record takes the fastest way to each machine. */
 export function madeUpTrace({ state, self }: MadeUpView, overlay: MadeUpOverlay, wantedOrigin?: string): TraceResponse {

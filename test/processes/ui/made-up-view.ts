@@ -1,9 +1,9 @@
 /** What one node of a made-up network knows of the others, in the view that real nodes serve. */
 import type { DecodedBundle, EngineEvent, NodeId, Now, StoredBundle } from '@starling/gossip';
-import type { NodeProof } from '../../../services/telemetry/src/view/network-reader.js';
-import { NetworkState, type NetworkStateOptions } from '../../../services/telemetry/src/view/network-state.js';
-import type { MadeUpNode } from './made-up-node.js';
-import type { MadeUpOverlay } from './made-up-overlay.js';
+import type { NodeProof } from '../../../services/telemetry/src/view/network-reader.ts';
+import { NetworkState, type NetworkStateOptions } from '../../../services/telemetry/src/view/network-state.ts';
+import type { MadeUpNode } from './made-up-node.ts';
+import type { MadeUpOverlay } from './made-up-overlay.ts';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 
 export interface MadeUpViewOptions {

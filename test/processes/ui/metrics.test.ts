@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { expectReadable } from './accessibility.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
-import { muteMachine } from './stand-in-series.js';
-import { type StandIn, startStandIn } from './stand-in.js';
+import { expectReadable } from './accessibility.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
+import { muteMachine } from './stand-in-series.ts';
+import { type StandIn, startStandIn } from './stand-in.ts';
 
 const dayMs = 86_400_000;
 const lastThreeOClockMs = (): number => Math.floor((Date.now() - 3.2 * 3_600_000) / dayMs) * dayMs + 3 * 3_600_000;

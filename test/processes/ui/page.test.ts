@@ -3,12 +3,12 @@ import type { RecordResponse } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { NotificationServer } from '../integration/notification-server.js';
-import { type ClusterProcess, startCluster } from '../../support/cluster-process.js';
-import { eventually } from '../../support/eventually.js';
-import { type ReverseProxyOptions, startReverseProxy } from '../../support/reverse-proxy.js';
-import { expectReadable } from './accessibility.js';
-import { closeBrowser, launchBrowser, type OpenPage, openPage, browserSkipReason } from './browser.js';
+import { NotificationServer } from '../integration/notification-server.ts';
+import { type ClusterProcess, startCluster } from '../../support/cluster-process.ts';
+import { eventually } from '../../support/eventually.ts';
+import { type ReverseProxyOptions, startReverseProxy } from '../../support/reverse-proxy.ts';
+import { expectReadable } from './accessibility.ts';
+import { closeBrowser, launchBrowser, type OpenPage, openPage, browserSkipReason } from './browser.ts';
 
 const deadlineMs = 45_000;
 let cluster: ClusterProcess;

@@ -2,11 +2,11 @@
 import type { HistoryResponse } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { desktop, phone } from './accessibility.js';
-import { type ProxyFaults, startAlteringProxy } from './altering-proxy.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
-import type { Situation } from './made-up-network.js';
-import { startStandIn } from './stand-in.js';
+import { desktop, phone } from './accessibility.ts';
+import { type ProxyFaults, startAlteringProxy } from './altering-proxy.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
+import type { Situation } from './made-up-network.ts';
+import { startStandIn } from './stand-in.ts';
 
 let browser: Browser;
 const poll = { timeout: 60_000 };

@@ -16,13 +16,13 @@ import {
 } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { createTestAuthority } from '../../support/authority.js';
-import { deadlineMs, startGateway, today } from '../compatibility/programs.js';
-import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
-import { expectReadable } from './accessibility.js';
-import { type AlteringProxy, type ProxyFaults, startAlteringProxy } from './altering-proxy.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
+import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
+import { createTestAuthority } from '../../support/authority.ts';
+import { deadlineMs, startGateway, today } from '../compatibility/programs.ts';
+import { type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
+import { expectReadable } from './accessibility.ts';
+import { type AlteringProxy, type ProxyFaults, startAlteringProxy } from './altering-proxy.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 
 const memory = 'system.memory.utilization';
 /** No machine that runs a test has this much of its memory in use. */

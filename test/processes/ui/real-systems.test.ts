@@ -1,11 +1,11 @@
 /** The first screen of the smallest and of a large system: one host with Docker Compose, and a cluster with 500 workloads. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { desktop, phone } from './accessibility.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
-import type { Situation } from './made-up-network.js';
-import { overlapsIn } from './overlaps.js';
-import { startStandIn } from './stand-in.js';
+import { desktop, phone } from './accessibility.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
+import type { Situation } from './made-up-network.ts';
+import { overlapsIn } from './overlaps.ts';
+import { startStandIn } from './stand-in.ts';
 
 describe.skipIf(browserSkipReason !== '')(`The first screen${browserSkipReason}`, () => {
   let browser: Browser;

@@ -1,8 +1,8 @@
 /** The search of the web UI, by keyboard and on a phone, and the way back from the past. */
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
-import { type StandIn, startStandIn } from './stand-in.js';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
+import { type StandIn, startStandIn } from './stand-in.ts';
 
 describe.skipIf(browserSkipReason !== '')(`The search${browserSkipReason}`, () => {
   let browser: Browser;

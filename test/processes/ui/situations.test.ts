@@ -4,12 +4,12 @@ import { type ChangesMessage, type GatewayMessage, paths, type SnapshotMessage }
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { nextMessage } from '../../support/web-socket.js';
-import { desktop, expectReadable, phone } from './accessibility.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
-import type { Situation } from './made-up-network.js';
-import { overlapsIn } from './overlaps.js';
-import { type StandIn, startStandIn } from './stand-in.js';
+import { nextMessage } from '../../support/web-socket.ts';
+import { desktop, expectReadable, phone } from './accessibility.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
+import type { Situation } from './made-up-network.ts';
+import { overlapsIn } from './overlaps.ts';
+import { type StandIn, startStandIn } from './stand-in.ts';
 
 /** Release 0.1.0 needed 275 kB with gzip, and the first load may be 20 kB larger. */
 const maxFirstLoadKilobytes = 295;

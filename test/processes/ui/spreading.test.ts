@@ -1,10 +1,10 @@
 /** Tests in a real browser that the page "Network" shows how a record really travels between three real nodes. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { deadlineMs, startGateway, today } from '../compatibility/programs.js';
-import { openUdpRelay } from '../conformance/udp-relay.js';
-import { ProcessNetwork } from '../integration/node-process.js';
-import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
+import { deadlineMs, startGateway, today } from '../compatibility/programs.ts';
+import { openUdpRelay } from '../conformance/udp-relay.ts';
+import { ProcessNetwork } from '../integration/node-process.ts';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 
 const linkDelayMs = 200;
 

@@ -1,11 +1,11 @@
 /** The real feature of reports on a made-up node. The node stores nothing, and its messages leave after half a minute. */
 import { type CheckResult, type RouteHandlers, startMsOf } from '@starling/contract';
 import type { Findings } from '@starling/monitor/core/findings/findings';
-import { changesDuring } from '../../../services/monitor/src/past/changes/during.js';
-import { reportsFeature } from '../../../services/monitor/src/past/reports/node.js';
-import type { MadeUpView } from './made-up-view.js';
-import { contextOf } from '../../../services/monitor/src/core/feature/context.fixture.js';
-import { networkIncidents } from '../../../services/monitor/src/network-incidents.js';
+import { changesDuring } from '../../../services/monitor/src/past/changes/during.ts';
+import { reportsFeature } from '../../../services/monitor/src/past/reports/node.ts';
+import type { MadeUpView } from './made-up-view.ts';
+import { contextOf } from '../../../services/monitor/src/core/feature/context.fixture.ts';
+import { networkIncidents } from '../../../services/monitor/src/network-incidents.ts';
 
 const messageDelayMs = 34_000;
 

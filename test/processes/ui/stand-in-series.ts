@@ -1,15 +1,15 @@
 /** The real routes of the series on a made-up node. Only the files of the machines are made up, and no question travels. */
 import type { RouteHandlers } from '@starling/contract';
 import { metricId } from '@starling/gossip';
-import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.js';
-import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.js';
-import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.js';
-import type { StepRange } from '../../../services/telemetry/src/series/store/series-file.js';
-import { Losses } from '../../../services/telemetry/src/series/store/losses.js';
-import type { SeriesStore } from '../../../services/telemetry/src/series/store/series-store.js';
-import type { StepValues } from '../../../services/telemetry/src/series/store/step-totals.js';
-import type { MadeUpSystem } from './made-up-shop.js';
-import type { MadeUpView } from './made-up-view.js';
+import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.ts';
+import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.ts';
+import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.ts';
+import type { StepRange } from '../../../services/telemetry/src/series/store/series-file.ts';
+import { Losses } from '../../../services/telemetry/src/series/store/losses.ts';
+import type { SeriesStore } from '../../../services/telemetry/src/series/store/series-store.ts';
+import type { StepValues } from '../../../services/telemetry/src/series/store/step-totals.ts';
+import type { MadeUpSystem } from './made-up-shop.ts';
+import type { MadeUpView } from './made-up-view.ts';
 
 interface MadeUpSeries {
   readonly entry: { readonly name: string; readonly attributes: Record<string, string>; readonly unit: string };

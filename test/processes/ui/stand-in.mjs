@@ -3,16 +3,15 @@
  *
  *     node test/processes/ui/stand-in.mjs --nodes 300 --situation one-cause --port 8161
  */
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { fail, requireBuild, requireNode, requirePackages } from '../../../services/cli/setup.mjs';
+import { requireBuild } from '../../../scripts/build.ts';
+import { fail, requirePackages } from '../../../scripts/setup.ts';
 
-requireNode();
 requirePackages();
-requireBuild();
-const { importTypeScript } = await import('./import-typescript.mjs');
-const load = (file) => importTypeScript(fileURLToPath(new URL(file, import.meta.url)));
-const [{ situations }, { startStandIn }] = await Promise.all(['made-up-network.ts', 'stand-in.ts'].map(load));
+await requireBuild(['ui']);
+// These files import packages, which may have been installed only now.
+const { situations } = await import('./made-up-network.ts');
+const { startStandIn } = await import('./stand-in.ts');
 const options = readOptions();
 const { url } = await startStandIn(options).catch((error) => fail(error.message));
 process.stdout.write(`${url} shows ${options.nodes} nodes: ${situations[options.situation]}. Stop it with Ctrl+C.\n`);

@@ -2,14 +2,14 @@
 import { schemas } from '@starling/contract';
 import { checkRecord } from '@starling/verification';
 import { expect, it } from 'vitest';
-import { randomBytes } from '../../../services/gossip/src/state/random.js';
+import { randomBytes } from '../../../services/gossip/src/state/random.ts';
 import {
   type FixtureAuthority,
   makeAuthority,
   createCheckInput,
-} from '../../../services/verification/src/authority.fixture.js';
-import { contractError } from '../../support/contract-check.js';
-import { fuzzRandom, mutate, runCount } from './mutation.js';
+} from '../../../services/verification/src/authority.fixture.ts';
+import { contractError } from '../../support/contract-check.ts';
+import { fuzzRandom, mutate, runCount } from './mutation.ts';
 
 type CheckInput = Awaited<ReturnType<typeof createCheckInput>>;
 

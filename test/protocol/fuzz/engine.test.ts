@@ -10,10 +10,10 @@ import {
   appendSignature,
 } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { pick as pickFrom, randomBytes } from '../../../services/gossip/src/state/random.js';
-import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.js';
-import type { BundleId, Message } from '../../../services/gossip/src/format/message.js';
-import { exceededLimits } from '../simulator/src/bounds.js';
+import { pick as pickFrom, randomBytes } from '../../../services/gossip/src/state/random.ts';
+import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import type { BundleId, Message } from '../../../services/gossip/src/format/message.ts';
+import { exceededLimits } from '../simulator/src/bounds.ts';
 import {
   bundleOf,
   clusterTag,
@@ -29,9 +29,9 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../support/core-rig.js';
-import { toySign } from '../simulator/src/toy-crypto.js';
-import { fuzzRandom, mutate, runCount } from './mutation.js';
+} from '../../support/core-rig.ts';
+import { toySign } from '../simulator/src/toy-crypto.ts';
+import { fuzzRandom, mutate, runCount } from './mutation.ts';
 
 const keys = Array.from({ length: 80 }, (_, i) => toyKey(77, i + 1));
 /** A new node for each connection, because a peer that violates the protocol is banned. */

@@ -9,8 +9,8 @@ import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import * as fc from 'fast-check';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { filesIn } from '../../processes/compatibility/stored-files.js';
-import { repetitions } from '../../support/repetitions.js';
+import { filesIn } from '../../processes/compatibility/stored-files.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const length = 12_000;
 /** The YAML library takes about 100 steps for each character. Quadratic work takes thousands. */
@@ -77,7 +77,7 @@ function findReaders(): { name: string; url: string }[] {
       .filter((path) => /(?<!\.test|\.fixture)\.ts$/.test(path))
       .flatMap((path) => {
         const source = readFileSync(join(services, service, 'src', path), 'utf8');
-        const url = pathToFileURL(join(services, service, 'dist', path.replace(/ts$/, 'js'))).href;
+        const url = pathToFileURL(join(services, service, 'src', path)).href;
         return [...source.matchAll(/^export (?:async )?function\*? (\w+)\(([^]*?)\): (\S+)/gm)]
           .filter(
             ([, name = '', parameters = '', result = '']) =>

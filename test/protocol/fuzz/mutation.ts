@@ -1,7 +1,7 @@
 /** Seeded mutations of bytes. `STARLING_TEST_FUZZ_RUNS` and `STARLING_TEST_FUZZ_SEED` change the length and the seed. */
 import { type Random, seededRandom } from '@starling/gossip';
-import { randomBytes } from '../../../services/gossip/src/state/random.js';
-import { repetitions } from '../../support/repetitions.js';
+import { randomBytes } from '../../../services/gossip/src/state/random.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const fuzzSeed = Number(process.env['STARLING_TEST_FUZZ_SEED'] ?? 1);
 

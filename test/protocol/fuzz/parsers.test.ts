@@ -30,20 +30,20 @@ import {
 } from '@starling/gossip';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { describe, expect, it } from 'vitest';
-import { randomBytes } from '../../../services/gossip/src/state/random.js';
-import { decodeMessage } from '../../../services/gossip/src/format/codec.js';
-import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
-import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
-import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.js';
-import { parsePrometheusText } from '../../../services/telemetry/src/measuring/prometheus-text.js';
+import { randomBytes } from '../../../services/gossip/src/state/random.ts';
+import { decodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.ts';
+import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.ts';
+import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.ts';
+import { parsePrometheusText } from '../../../services/telemetry/src/measuring/prometheus-text.ts';
 import {
   decodeListAnswer,
   decodeQuestion,
   decodeValuesAnswer,
-} from '../../../services/telemetry/src/series/payloads.js';
-import { readFilter } from '../../../services/telemetry/src/series/label-filter.js';
-import { valuesQuestion } from '../vectors/series-vectors.js';
-import { fuzzRandom, mutate, runCount } from './mutation.js';
+} from '../../../services/telemetry/src/series/payloads.ts';
+import { readFilter } from '../../../services/telemetry/src/series/label-filter.ts';
+import { valuesQuestion } from '../vectors/series-vectors.ts';
+import { fuzzRandom, mutate, runCount } from './mutation.ts';
 
 const vectors = <T>(name: string) =>
   JSON.parse(readFileSync(join(import.meta.dirname, '..', 'vectors', name), 'utf8')) as T;

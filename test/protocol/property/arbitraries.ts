@@ -13,7 +13,7 @@ import {
   toHex,
 } from '@starling/gossip';
 import { type Condition, severities } from '@starling/telemetry/records/conditions';
-import type { Message } from '../../../services/gossip/src/format/message.js';
+import type { Message } from '../../../services/gossip/src/format/message.ts';
 
 export const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
 const anyBytes = (maxLength: number) => fc.uint8Array({ maxLength });

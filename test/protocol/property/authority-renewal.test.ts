@@ -2,9 +2,9 @@
 import 'reflect-metadata';
 import { parseCertificates, TrustedRoots } from '@starling/runtime/certificates';
 import { expect, it } from 'vitest';
-import { certificateReading, expiryFactsOf } from '../../../services/monitor/src/core/rules/certificates.js';
-import { openRequestSource } from '../../../services/network/src/certificates/request-source.js';
-import { createTestAuthority } from '../../support/authority.js';
+import { certificateReading, expiryFactsOf } from '../../../services/monitor/src/core/rules/certificates.ts';
+import { openRequestSource } from '../../../services/network/src/certificates/request-source.ts';
+import { createTestAuthority } from '../../support/authority.ts';
 
 const dayMs = 86_400_000;
 const stepMs = dayMs / 2;

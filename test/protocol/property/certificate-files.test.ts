@@ -18,11 +18,11 @@ import {
   checkNodeCertificates,
   type NodeCertificates,
   openFilesSource,
-} from '../../../services/network/src/certificates/certificate-source.js';
-import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
-import { runWebCheck, WebCertificate } from '../../../services/verification/src/certificate.js';
-import { clientAuth, serverAuth } from '../../support/authority.js';
-import { repetitions } from '../../support/repetitions.js';
+} from '../../../services/network/src/certificates/certificate-source.ts';
+import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.ts';
+import { runWebCheck, WebCertificate } from '../../../services/verification/src/certificate.ts';
+import { clientAuth, serverAuth } from '../../support/authority.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const dayMs = 86_400_000;
 const nowMs = Date.UTC(2027, 0, 1);

@@ -2,42 +2,42 @@
 import type { NodeStatus } from '@starling/contract';
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
-import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.js';
+import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.ts';
+import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.ts';
 import {
   type Finder,
   type FinderView,
   finderViewOf,
   runFinders,
-} from '../../../services/monitor/src/core/findings/finder.js';
-import { policyFindings } from '../../../services/monitor/src/core/policy/findings.js';
-import { lossFindings } from '../../../services/monitor/src/core/policy/losses.js';
-import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.js';
-import { unmatchedRuleFindings } from '../../../services/monitor/src/core/rules/unmatched-rules.js';
-import { ViewTracker } from '../../../services/monitor/src/core/findings/view-tracker.js';
-import { containerFindings } from '../../../services/monitor/src/host/docker/faults.js';
-import { suspicionFindings } from '../../../services/monitor/src/host/expectations/evidence.js';
-import { resolverFindings } from '../../../services/monitor/src/host/expectations/resolver-health.js';
-import { recordKinds } from '../../../services/monitor/src/record-kind-list.js';
-import { clusterHealthFindings } from '../../../services/monitor/src/kubernetes/cluster-health/findings.js';
-import { machineFindings } from '../../../services/monitor/src/kubernetes/machines/findings.js';
-import { containerFindings as podFindings } from '../../../services/monitor/src/kubernetes/pods/findings.js';
-import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.js';
-import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
-import { derived } from '../../../services/telemetry/src/records/derived.js';
-import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';
-import { restartsKind } from '../../../services/telemetry/src/records/restarts.js';
-import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
-import { goneContainers } from '../../../services/monitor/src/traffic/dependencies/containers/links.js';
-import { dependencyFindings } from '../../../services/monitor/src/traffic/dependencies/findings.js';
-import { endedLocalServices } from '../../../services/monitor/src/traffic/dependencies/local-needs.js';
+} from '../../../services/monitor/src/core/findings/finder.ts';
+import { policyFindings } from '../../../services/monitor/src/core/policy/findings.ts';
+import { lossFindings } from '../../../services/monitor/src/core/policy/losses.ts';
+import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.ts';
+import { unmatchedRuleFindings } from '../../../services/monitor/src/core/rules/unmatched-rules.ts';
+import { ViewTracker } from '../../../services/monitor/src/core/findings/view-tracker.ts';
+import { containerFindings } from '../../../services/monitor/src/host/docker/faults.ts';
+import { suspicionFindings } from '../../../services/monitor/src/host/expectations/evidence.ts';
+import { resolverFindings } from '../../../services/monitor/src/host/expectations/resolver-health.ts';
+import { recordKinds } from '../../../services/monitor/src/record-kind-list.ts';
+import { clusterHealthFindings } from '../../../services/monitor/src/kubernetes/cluster-health/findings.ts';
+import { machineFindings } from '../../../services/monitor/src/kubernetes/machines/findings.ts';
+import { containerFindings as podFindings } from '../../../services/monitor/src/kubernetes/pods/findings.ts';
+import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.ts';
+import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.ts';
+import { derived } from '../../../services/telemetry/src/records/derived.ts';
+import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.ts';
+import { restartsKind } from '../../../services/telemetry/src/records/restarts.ts';
+import { stallsKind } from '../../../services/monitor/src/records/stalls.ts';
+import { goneContainers } from '../../../services/monitor/src/traffic/dependencies/containers/links.ts';
+import { dependencyFindings } from '../../../services/monitor/src/traffic/dependencies/findings.ts';
+import { endedLocalServices } from '../../../services/monitor/src/traffic/dependencies/local-needs.ts';
 import {
   blockedSiteFindings,
   brokenFromStartFindings,
-} from '../../../services/monitor/src/traffic/entrances/host-findings.js';
-import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.js';
-import { DecodedRecords } from '../../../services/telemetry/src/view/decoded-records.js';
-import { repetitions } from '../../support/repetitions.js';
+} from '../../../services/monitor/src/traffic/entrances/host-findings.ts';
+import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.ts';
+import { DecodedRecords } from '../../../services/telemetry/src/view/decoded-records.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const finders: readonly Finder[] = [
   sightFindings,

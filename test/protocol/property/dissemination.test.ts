@@ -3,9 +3,9 @@ import * as fc from 'fast-check';
 import type { EngineEvent } from '@starling/gossip';
 import { decodeMessage } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { CoreNetwork } from '../../support/core-network.js';
-import { repetitions } from '../../support/repetitions.js';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { CoreNetwork } from '../../support/core-network.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 interface Topology {
   readonly seed: number;

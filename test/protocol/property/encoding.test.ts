@@ -30,10 +30,10 @@ import {
 } from '@starling/gossip';
 import { decodeConditions, encodeConditions } from '@starling/telemetry/records/conditions';
 import { describe, expect, it } from 'vitest';
-import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.js';
-import { mutate } from '../fuzz/mutation.js';
-import * as arbitrary from './arbitraries.js';
-import { repetitions } from '../../support/repetitions.js';
+import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import { mutate } from '../fuzz/mutation.ts';
+import * as arbitrary from './arbitraries.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 type Reencode = (bytes: Uint8Array) => Uint8Array | null;
 

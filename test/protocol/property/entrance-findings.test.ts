@@ -2,27 +2,27 @@
 import type { NodeStatus } from '@starling/contract';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
-import { agreedEntrances } from '../../../services/monitor/src/records/entrances/agreed.js';
-import { type Entrance, entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
-import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';
-import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
-import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.js';
+import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.ts';
+import { agreedEntrances } from '../../../services/monitor/src/records/entrances/agreed.ts';
+import { type Entrance, entrancesKind } from '../../../services/monitor/src/records/entrances/record.ts';
+import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.ts';
+import { stallsKind } from '../../../services/monitor/src/records/stalls.ts';
+import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.ts';
 import {
   checkQualityKind,
   errorPagesKind,
   steadyVotesKind,
   type Vote,
   votesKind,
-} from '../../../services/monitor/src/traffic/checks/record.js';
-import { VerdictMemory } from '../../../services/monitor/src/traffic/checks/verdict-memory.js';
-import { type CheckVerdict, verdictsOf } from '../../../services/monitor/src/traffic/checks/verdicts.js';
+} from '../../../services/monitor/src/traffic/checks/record.ts';
+import { VerdictMemory } from '../../../services/monitor/src/traffic/checks/verdict-memory.ts';
+import { type CheckVerdict, verdictsOf } from '../../../services/monitor/src/traffic/checks/verdicts.ts';
 import {
   assignmentOfEntrances,
   checkOfEntrance,
-} from '../../../services/monitor/src/traffic/entrances/entrance-checks.js';
-import { EntranceVerdicts } from '../../../services/monitor/src/traffic/entrances/entrance-verdicts.js';
-import { repetitions } from '../../support/repetitions.js';
+} from '../../../services/monitor/src/traffic/entrances/entrance-checks.ts';
+import { EntranceVerdicts } from '../../../services/monitor/src/traffic/entrances/entrance-verdicts.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const startMs = 1_800_000_000_000;
 const probers = ['a', 'b', 'c'];

@@ -10,8 +10,8 @@ import {
   lossReportOf,
   sampleRecord,
   toyKey,
-} from '../../support/core-rig.js';
-import { repetitions } from '../../support/repetitions.js';
+} from '../../support/core-rig.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const origin = toyKey(51, 2);
 const intervalMs = 1_000;

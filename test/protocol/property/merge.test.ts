@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { kinds, toHex } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { bundleOf, CoreRig, credentialRecord, descriptorRecord, sampleRecord, toyKey } from '../../support/core-rig.js';
+import { bundleOf, CoreRig, credentialRecord, descriptorRecord, sampleRecord, toyKey } from '../../support/core-rig.ts';
 
 const origin = toyKey(3, 0);
 

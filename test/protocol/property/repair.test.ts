@@ -3,9 +3,9 @@ import * as fc from 'fast-check';
 import { compareBytes, decodeBundle, encodeSlowSample, kinds, limits, toHex } from '@starling/gossip';
 import { decodeMessage } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
-import type { DigestEntry } from '../../../services/gossip/src/format/message.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { CoreNetwork } from '../../support/core-network.js';
+import type { DigestEntry } from '../../../services/gossip/src/format/message.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { CoreNetwork } from '../../support/core-network.ts';
 import {
   bundleOf,
   CoreRig,
@@ -14,8 +14,8 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../support/core-rig.js';
-import { repetitions } from '../../support/repetitions.js';
+} from '../../support/core-rig.ts';
+import { repetitions } from '../../support/repetitions.ts';
 
 const keys = Array.from({ length: 8 }, (_, i) => toyKey(11, i)).sort((a, b) => (a.id < b.id ? -1 : 1));
 const slowSample = {

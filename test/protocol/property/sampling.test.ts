@@ -2,8 +2,8 @@
 import * as fc from 'fast-check';
 import { limits, seededRandom } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { pickMany, pick } from '../../../services/gossip/src/state/random.js';
-import { CoreRig, toyKey } from '../../support/core-rig.js';
+import { pickMany, pick } from '../../../services/gossip/src/state/random.ts';
+import { CoreRig, toyKey } from '../../support/core-rig.ts';
 
 /** `draws` choices of probability `p` each. */
 function expectUniform(counts: readonly number[], draws: number, p: number): void {

@@ -3,14 +3,14 @@
  * rules and routes. Only the pages, the disks and the transport of questions are made up.
  */
 import type { NodeStatus, SeriesResponse } from '@starling/contract';
-import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
-import type { Rules } from '../../../services/monitor/src/core/rules/rules.js';
-import { SeriesRecorder } from '../../../services/telemetry/src/series/series-recorder.js';
-import { Applications } from '../../../services/monitor/src/host/applications/applications.js';
-import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.js';
-import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.js';
-import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.js';
-import { startMs, VirtualStore } from '../../../services/telemetry/src/series/series.fixture.js';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
+import type { Rules } from '../../../services/monitor/src/core/rules/rules.ts';
+import { SeriesRecorder } from '../../../services/telemetry/src/series/series-recorder.ts';
+import { Applications } from '../../../services/monitor/src/host/applications/applications.ts';
+import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.ts';
+import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.ts';
+import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.ts';
+import { startMs, VirtualStore } from '../../../services/telemetry/src/series/series.fixture.ts';
 
 export { startMs };
 export const tickSeconds = 5;

@@ -2,7 +2,7 @@
 import type { SeriesResponse } from '@starling/contract';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { repetitions } from '../../support/repetitions.js';
+import { repetitions } from '../../support/repetitions.ts';
 import {
   eventTypes,
   machineNames,
@@ -12,7 +12,7 @@ import {
   type ShopEvent,
   startMs,
   tickSeconds,
-} from './series-model.js';
+} from './series-model.ts';
 
 type MetricName = keyof typeof metrics;
 

@@ -1,15 +1,15 @@
 /** Random histories of releases, rollbacks and unrelated outages. The real observers follow a link, a container and a Deployment. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isNeededForWayBack } from '../../../services/monitor/src/core/findings/named-changes.js';
-import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
-import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
-import { describeSwap } from '../../../services/monitor/src/past/changes/link-changes.js';
-import { ReleaseLinks } from '../../../services/monitor/src/past/changes/release-links.js';
-import { parseContainers } from '../../../services/telemetry/src/machine/engine-api.js';
-import type { Files } from '../../../services/telemetry/src/machine/files.js';
-import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.js';
-import { changesOfJournal, type PlacedChange, ProbeLog, waysBackOf, WorkloadWatcher } from '../../support/ways-back.js';
+import { isNeededForWayBack } from '../../../services/monitor/src/core/findings/named-changes.ts';
+import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.ts';
+import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.ts';
+import { describeSwap } from '../../../services/monitor/src/past/changes/link-changes.ts';
+import { ReleaseLinks } from '../../../services/monitor/src/past/changes/release-links.ts';
+import { parseContainers } from '../../../services/telemetry/src/machine/engine-api.ts';
+import type { Files } from '../../../services/telemetry/src/machine/files.ts';
+import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.ts';
+import { changesOfJournal, type PlacedChange, ProbeLog, waysBackOf, WorkloadWatcher } from '../../support/ways-back.ts';
 
 const startMs = 1_800_000_000_000;
 const tickMs = 5_000;

@@ -1,8 +1,8 @@
 /** The commands of scenarios by usage, and what they do. README.md describes them. */
-import { decodeMessage } from '../../../services/gossip/src/format/codec.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import type { Scenario, Version } from './scenario.js';
-import { defaultEventTypes, eventTypes, formatEvent, formatMerged, formatMessage, messageTypes } from './transcript.js';
+import { decodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import type { Scenario, Version } from './scenario.ts';
+import { defaultEventTypes, eventTypes, formatEvent, formatMerged, formatMessage, messageTypes } from './transcript.ts';
 
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 

@@ -1,11 +1,11 @@
 /** The state of a running scenario: its network, the names of its nodes and the bundles prepared by hand. */
 import { encodeBundleReferences, type EngineEvent, kinds, type MemberState } from '@starling/gossip';
-import { CoreNetwork } from '../../support/core-network.js';
-import { bundleOf, epochMs, sampleRecord } from '../../support/core-rig.js';
-import { createSimulatedEngine } from '../simulator/src/process.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { clusterTag } from '../simulator/src/toy-crypto.js';
-import { type Merged, multiplesPerUnit } from './transcript.js';
+import { CoreNetwork } from '../../support/core-network.ts';
+import { bundleOf, epochMs, sampleRecord } from '../../support/core-rig.ts';
+import { createSimulatedEngine } from '../simulator/src/process.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { clusterTag } from '../simulator/src/toy-crypto.ts';
+import { type Merged, multiplesPerUnit } from './transcript.ts';
 
 const letters = 'abcdefghijklmnopqrstuvwxyz';
 

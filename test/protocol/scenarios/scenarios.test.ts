@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { commands, runCommand } from './commands.js';
-import { Scenario } from './scenario.js';
+import { commands, runCommand } from './commands.ts';
+import { Scenario } from './scenario.ts';
 
 const folder = import.meta.dirname;
 const rule = '----';

@@ -1,7 +1,7 @@
 /** How the transcripts show events, messages and records. */
 import { type Bundle, decodeBundle, decodeSample, type EngineEvent, kinds, toHex } from '@starling/gossip';
-import { decodeMessage } from '../../../services/gossip/src/format/codec.js';
-import type { BundleId, Message } from '../../../services/gossip/src/format/message.js';
+import { decodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import type { BundleId, Message } from '../../../services/gossip/src/format/message.ts';
 
 /** The name of a node, by its id or the beginning of it. */
 export type NameOf = (id: string) => string;

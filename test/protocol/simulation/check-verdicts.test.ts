@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { reportHistory } from '../../../services/monitor/src/traffic/checks/report.js';
-import { maxExtraAttempts } from '../../../services/monitor/src/core/verdicts/attempts.js';
-import { CheckSimulation } from './check-simulation.js';
+import { reportHistory } from '../../../services/monitor/src/traffic/checks/report.ts';
+import { maxExtraAttempts } from '../../../services/monitor/src/core/verdicts/attempts.ts';
+import { CheckSimulation } from './check-simulation.ts';
 
 const url = 'https://shop.example';
 const badGateway = { outcome: 'wrong-status', status: 502 } as const;

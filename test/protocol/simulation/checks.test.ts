@@ -10,14 +10,14 @@ import {
   appendSignature,
 } from '@starling/gossip';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { encodeMessage } from '../../../services/gossip/src/format/codec.js';
-import type { Push } from '../../../services/gossip/src/format/message.js';
-import { exceededLimits } from '../simulator/src/bounds.js';
-import { clone } from '../simulator/src/faults.js';
-import { Run } from '../simulator/src/run.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { clusterTag, toySign } from '../simulator/src/toy-crypto.js';
-import { planOf } from './plan-of.js';
+import { encodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import type { Push } from '../../../services/gossip/src/format/message.ts';
+import { exceededLimits } from '../simulator/src/bounds.ts';
+import { clone } from '../simulator/src/faults.ts';
+import { Run } from '../simulator/src/run.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { clusterTag, toySign } from '../simulator/src/toy-crypto.ts';
+import { planOf } from './plan-of.ts';
 
 let run: Run;
 let observer: SimulatedNode;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { parseCommand } from '../simulator/src/command-line.js';
-import { compare } from '../simulator/src/report.js';
-import { simulate } from '../simulator/src/simulate.js';
-import { planOf } from './plan-of.js';
+import { parseCommand } from '../simulator/src/command-line.ts';
+import { compare } from '../simulator/src/report.ts';
+import { simulate } from '../simulator/src/simulate.ts';
+import { planOf } from './plan-of.ts';
 
 it.each([
   [[], '--plan is missing'],

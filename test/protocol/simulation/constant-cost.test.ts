@@ -1,3 +1,3 @@
-import { testPlans, constantCostPlans } from './small-runs.js';
+import { testPlans, constantCostPlans } from './small-runs.ts';
 
 testPlans(constantCostPlans);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { withNewFigures } from '../simulator/src/figures.js';
+import { withNewFigures } from '../simulator/src/figures.ts';
 
 it('the script of the figures restores the published result of a row', () => {
   const page = readFileSync(new URL('../../../docs/reference/performance.md', import.meta.url), 'utf8');

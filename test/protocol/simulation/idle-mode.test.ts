@@ -1,11 +1,11 @@
 /** A network that nobody looks at (PROTOCOL 8.15 to 8.18), in virtual time. */
 import { kinds, limits, type MemberState } from '@starling/gossip';
-import { roleKinds } from '../simulator/src/bundles.js';
+import { roleKinds } from '../simulator/src/bundles.ts';
 import { describe, expect, it } from 'vitest';
-import { faultFreeLinks } from '../simulator/src/link-faults.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { World } from '../simulator/src/world.js';
-import { isThorough, repetitions } from '../../support/repetitions.js';
+import { faultFreeLinks } from '../simulator/src/link-faults.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { World } from '../simulator/src/world.ts';
+import { isThorough, repetitions } from '../../support/repetitions.ts';
 
 function idleNetwork(size: number, { seed = 1, loss = 0, explicit = 0 } = {}) {
   const options = { seed, sampleIntervalMs: 1_000, metrics: 4, tickMs: 1, isIdleEnabled: true, hasSteadyValues: true };

@@ -4,17 +4,17 @@
  */
 import { limits, pickMany, type Random } from '@starling/gossip';
 import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
-import { blame, type Reporter } from '../../../services/monitor/src/members/links/blame.js';
+import { blame, type Reporter } from '../../../services/monitor/src/members/links/blame.ts';
 import {
   burstsPerWindow,
   LinkMonitor,
   ticksPerWindow,
-} from '../../../services/monitor/src/members/links/link-monitor.js';
-import type { Links } from '../../../services/monitor/src/core/feature/links.js';
-import { type LinkReport, linksKind, noLinks } from '../../../services/monitor/src/members/links/record.js';
-import { mtuSuspicion } from '../../../services/monitor/src/members/links/size-check.js';
-import { type SettledVerdict, Verdicts } from '../../../services/monitor/src/members/links/verdicts.js';
-import { targetDegree } from '../../../services/gossip/src/membership/target-degree.js';
+} from '../../../services/monitor/src/members/links/link-monitor.ts';
+import type { Links } from '../../../services/monitor/src/core/feature/links.ts';
+import { type LinkReport, linksKind, noLinks } from '../../../services/monitor/src/members/links/record.ts';
+import { mtuSuspicion } from '../../../services/monitor/src/members/links/size-check.ts';
+import { type SettledVerdict, Verdicts } from '../../../services/monitor/src/members/links/verdicts.ts';
+import { targetDegree } from '../../../services/gossip/src/membership/target-degree.ts';
 
 /** What happens to packets in one direction. */
 export interface Impairment {

@@ -1,8 +1,8 @@
 import { pickMany, type Random, seededRandom } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import type { FaultyLink, Fault } from '../../../services/monitor/src/members/links/record.js';
-import { type Impairment, LinkSimulation, type SimulatedHost } from './link-simulation.js';
-import { isThorough, repetitions } from '../../support/repetitions.js';
+import type { FaultyLink, Fault } from '../../../services/monitor/src/members/links/record.ts';
+import { type Impairment, LinkSimulation, type SimulatedHost } from './link-simulation.ts';
+import { isThorough, repetitions } from '../../support/repetitions.ts';
 
 interface PlantedFault {
   /** Of the verdict that locates it. */

@@ -1,9 +1,9 @@
 /** An idle network whose nodes keep falling behind (PROTOCOL 8.19), in virtual time. */
 import { type EngineConfig, type EngineEvent, kinds, limits } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { faultFreeLinks } from '../simulator/src/link-faults.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { World } from '../simulator/src/world.js';
+import { faultFreeLinks } from '../simulator/src/link-faults.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { World } from '../simulator/src/world.ts';
 
 const size = 24;
 

@@ -1,5 +1,5 @@
-import type { Plan } from '../simulator/src/plan.js';
-import { plans } from '../simulator/src/plans/index.js';
+import type { Plan } from '../simulator/src/plan.ts';
+import { plans } from '../simulator/src/plans/index.ts';
 
 export function planOf(name: string): Plan {
   const plan = plans.find((one) => one.name === name);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { plans } from '../simulator/src/plans/index.js';
-import { simulate } from '../simulator/src/simulate.js';
-import { planOf } from './plan-of.js';
-import { testPlans, constantCostPlans, otherPlans } from './small-runs.js';
+import { plans } from '../simulator/src/plans/index.ts';
+import { simulate } from '../simulator/src/simulate.ts';
+import { planOf } from './plan-of.ts';
+import { testPlans, constantCostPlans, otherPlans } from './small-runs.ts';
 
 it('every plan is tested', () => {
   const tested = [...Object.keys(otherPlans), ...Object.keys(constantCostPlans)];

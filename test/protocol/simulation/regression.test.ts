@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { simulate } from '../simulator/src/simulate.js';
-import { planOf } from './plan-of.js';
+import { simulate } from '../simulator/src/simulate.ts';
+import { planOf } from './plan-of.ts';
 
 interface Regression {
   readonly plan: string;

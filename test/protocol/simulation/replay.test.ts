@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { encodeMessage } from '../../../services/gossip/src/format/codec.js';
-import { simulate } from '../simulator/src/simulate.js';
-import { Trace } from '../simulator/src/trace.js';
-import { sampleOf, toyKey } from '../../support/core-rig.js';
-import { planOf } from './plan-of.js';
+import { encodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import { simulate } from '../simulator/src/simulate.ts';
+import { Trace } from '../simulator/src/trace.ts';
+import { sampleOf, toyKey } from '../../support/core-rig.ts';
+import { planOf } from './plan-of.ts';
 
 /** The report without its real duration. */
 function outcome(seed: number) {

@@ -1,10 +1,10 @@
 /** A large network that nobody reads (PROTOCOL 8.20). Lower limits give 24 nodes the intervals of 1,000 nodes. */
 import { kinds, limits, type MemberState } from '@starling/gossip';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { repetitions } from '../../support/repetitions.js';
-import { faultFreeLinks } from '../simulator/src/link-faults.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { World } from '../simulator/src/world.js';
+import { repetitions } from '../../support/repetitions.ts';
+import { faultFreeLinks } from '../simulator/src/link-faults.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { World } from '../simulator/src/world.ts';
 
 const size = 24;
 const realLimits = { ...limits };

@@ -1,10 +1,10 @@
 /** The overlay behind routers at the sizes that the manual promises. */
 import { limits } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { BranchNetwork, waysOutOf } from '../simulator/src/branch-network.js';
-import { Run } from '../simulator/src/run.js';
-import { simulate } from '../simulator/src/simulate.js';
-import { planOf } from './plan-of.js';
+import { BranchNetwork, waysOutOf } from '../simulator/src/branch-network.ts';
+import { Run } from '../simulator/src/run.ts';
+import { simulate } from '../simulator/src/simulate.ts';
+import { planOf } from './plan-of.ts';
 
 it.each([
   ['branches', 32, 360],

@@ -1,10 +1,10 @@
 /** The overlay behind routers (PROTOCOL 6.16 to 6.19). routers.long.test.ts has the large sizes. */
 import { limits } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { BranchNetwork, neighboursOf, peersOf, waysOutOf } from '../simulator/src/branch-network.js';
-import { Run } from '../simulator/src/run.js';
-import type { SimulatedNode } from '../simulator/src/simulated-node.js';
-import { planOf } from './plan-of.js';
+import { BranchNetwork, neighboursOf, peersOf, waysOutOf } from '../simulator/src/branch-network.ts';
+import { Run } from '../simulator/src/run.ts';
+import type { SimulatedNode } from '../simulator/src/simulated-node.ts';
+import { planOf } from './plan-of.ts';
 
 function createNetwork(seeds = 2) {
   const run = new Run({ plan: { ...planOf('branches'), metrics: 1 }, seed: 1, nodes: 0, seconds: 0 });

@@ -1,10 +1,10 @@
 /** A seed sees the address of every node that joins through it, and must not keep these addresses (SECURITY.md). */
 import type { Address } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { reachableStrings } from '../../support/reachable-strings.js';
-import { formFromSeeds } from '../simulator/src/plans/joining.js';
-import { Run } from '../simulator/src/run.js';
-import { planOf } from './plan-of.js';
+import { reachableStrings } from '../../support/reachable-strings.ts';
+import { formFromSeeds } from '../simulator/src/plans/joining.ts';
+import { Run } from '../simulator/src/run.ts';
+import { planOf } from './plan-of.ts';
 
 it('a seed that has seen most addresses keeps no more of them than other nodes do', async () => {
   const nodes = 40;

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { hostedChecksKind, type Votes, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
-import { maxVoteAgeMs } from '../../../services/monitor/src/traffic/checks/verdicts.js';
-import { CheckSimulation, type SimulatedHost, simulationStartMs } from './check-simulation.js';
+import { hostedChecksKind, type Votes, votesKind } from '../../../services/monitor/src/traffic/checks/record.ts';
+import { maxVoteAgeMs } from '../../../services/monitor/src/traffic/checks/verdicts.ts';
+import { CheckSimulation, type SimulatedHost, simulationStartMs } from './check-simulation.ts';
 
 const shop = { shop: 'https://shop.example' };
 const manyChecks = (count: number) =>

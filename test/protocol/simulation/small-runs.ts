@@ -1,8 +1,8 @@
 /** Every plan at a small size; `npm run sim -- --nightly` runs large ones. In two parts, which run at the same time. */
 import { expect, it } from 'vitest';
-import { simulate } from '../simulator/src/simulate.js';
-import { planOf } from './plan-of.js';
-import { isThorough } from '../../support/repetitions.js';
+import { simulate } from '../simulator/src/simulate.ts';
+import { planOf } from './plan-of.ts';
+import { isThorough } from '../../support/repetitions.ts';
 
 type Sizes = Readonly<
   Record<string, { readonly nodes: number; readonly seconds: number; readonly seeds: readonly number[] }>

@@ -1,16 +1,16 @@
 /** Credentials that test the rules for certificate chains (docs/PROTOCOL.md 3.6). */
 import * as x509 from '@peculiar/x509';
-import { clientAuth, serverAuth } from '../../support/authority.js';
+import { clientAuth, serverAuth } from '../../support/authority.ts';
 import {
   authority,
   type VectorAuthority,
   type AuthorityOptions,
   type Case,
   type CredentialOptions,
-} from './issuance.js';
-import { keyOf, signWith } from './keys.js';
-import { p256Of, signP256 } from './p256.js';
-import { type RsaKey, rsaKeyOf, signRsa } from './rsa.js';
+} from './issuance.ts';
+import { keyOf, signWith } from './keys.ts';
+import { p256Of, signP256 } from './p256.ts';
+import { type RsaKey, rsaKeyOf, signRsa } from './rsa.ts';
 
 const nameConstraints = (isCritical: boolean) =>
   new x509.Extension('2.5.29.30', isCritical, Buffer.from('300da00b30098607766563746f7273', 'hex'));

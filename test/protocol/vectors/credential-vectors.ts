@@ -1,8 +1,8 @@
 /** credentials.json (docs/PROTOCOL.md 12.4). */
-import { clientAuth } from '../../support/authority.js';
-import { chainCases } from './chain-cases.js';
-import { authority, cluster, credential, nodeId, nowMs, type Case } from './issuance.js';
-import { plain, type Plain } from './keys.js';
+import { clientAuth } from '../../support/authority.ts';
+import { chainCases } from './chain-cases.ts';
+import { authority, cluster, credential, nodeId, nowMs, type Case } from './issuance.ts';
+import { plain, type Plain } from './keys.ts';
 
 /** A valid credential for bundles. */
 export async function nodeCredential(name: string): Promise<Uint8Array> {

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { builders, contentOf } from './vectors.js';
+import { builders, contentOf } from './vectors.ts';
 
 it.each(Object.keys(builders))('%s is current', async (name) => {
   const path = join(import.meta.dirname, name);

@@ -9,13 +9,7 @@ const root = join(import.meta.dirname, '..', '..', '..');
 const writes = !process.argv.includes('--check');
 const run = spawnSync(
   process.execPath,
-  [
-    join(root, 'node_modules', 'vitest', 'vitest.mjs'),
-    'run',
-    '--project',
-    'property',
-    'test/protocol/vectors/current.test.ts',
-  ],
+  [join(root, 'node_modules', 'vitest', 'vitest.mjs'), 'run', 'test/protocol/vectors/current.test.ts'],
   {
     cwd: root,
     stdio: 'inherit',

@@ -4,10 +4,10 @@ import { webcrypto } from 'node:crypto';
 import { Point } from '@noble/ed25519';
 import * as x509 from '@peculiar/x509';
 import { encodeCredential, signingInputOfUnsignedCredential, appendSignature, toHex } from '@starling/gossip';
-import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
-import { clientAuth, serverAuth } from '../../support/authority.js';
-import { keyOf, type SigningKey, signWith } from './keys.js';
-import { p256Of, signP256 } from './p256.js';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
+import { clientAuth, serverAuth } from '../../support/authority.ts';
+import { keyOf, type SigningKey, signWith } from './keys.ts';
+import { p256Of, signP256 } from './p256.ts';
 
 const crypto = webcrypto as Crypto;
 x509.cryptoProvider.set(crypto);

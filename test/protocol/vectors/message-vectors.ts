@@ -1,9 +1,9 @@
 /** messages.json and refused-messages.json (docs/PROTOCOL.md 12.2). */
-import { encodeMessage } from '../../../services/gossip/src/format/codec.js';
-import { signingInputOfExchange } from '../../../services/gossip/src/format/exchange.js';
-import type { Answer, Message, Question } from '../../../services/gossip/src/format/message.js';
-import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
-import { keyOf, plain, type Plain, signWith } from './keys.js';
+import { encodeMessage } from '../../../services/gossip/src/format/codec.ts';
+import { signingInputOfExchange } from '../../../services/gossip/src/format/exchange.ts';
+import type { Answer, Message, Question } from '../../../services/gossip/src/format/message.ts';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
+import { keyOf, plain, type Plain, signWith } from './keys.ts';
 
 const bytes = (length: number, first = 0) => Uint8Array.from({ length }, (_, i) => (first + i) & 0xff);
 const maxNumber = Number.MAX_SAFE_INTEGER;

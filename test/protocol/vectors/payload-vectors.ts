@@ -2,7 +2,7 @@
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import * as format from '@starling/gossip/format';
-import { plain, type Plain } from './keys.js';
+import { plain, type Plain } from './keys.ts';
 
 const { kinds } = format;
 

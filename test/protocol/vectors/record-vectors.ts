@@ -28,10 +28,10 @@ import {
 } from '@starling/gossip';
 import { conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
 import { encodeRecap, recapKind } from '@starling/telemetry/history/format/recap';
-import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
-import { nodeCredential } from './credential-vectors.js';
-import { keyOf, plain, type Plain, type SigningKey, signWith } from './keys.js';
-import { payloadCodecs } from './payload-vectors.js';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
+import { nodeCredential } from './credential-vectors.ts';
+import { keyOf, plain, type Plain, type SigningKey, signWith } from './keys.ts';
+import { payloadCodecs } from './payload-vectors.ts';
 
 const cluster = 'vectors';
 const clusterTag = new Uint8Array(clusterTagOf(cluster));

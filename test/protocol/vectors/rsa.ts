@@ -1,6 +1,6 @@
 /** RSA with a well-known prime as modulus, so that no vector needs a key file. For tests only: anybody can compute the secret. */
 import { createHash, createPublicKey, getDiffieHellman } from 'node:crypto';
-import { power } from './p256.js';
+import { power } from './p256.ts';
 
 /** Safe primes of RFC 3526, by their length in bits. */
 const groups = { 2_048: 'modp14', 4_096: 'modp16', 6_144: 'modp17' } as const;

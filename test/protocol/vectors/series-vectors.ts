@@ -1,6 +1,6 @@
 /** series.json (docs/MONITOR-RECORDS.md 12.7). */
-import type { Coverage } from '../../../services/telemetry/src/series/coverage.js';
-import { hashOfName } from '../../../services/telemetry/src/series/lines.js';
+import type { Coverage } from '../../../services/telemetry/src/series/coverage.ts';
+import { hashOfName } from '../../../services/telemetry/src/series/lines.ts';
 import {
   encodeListAnswer,
   encodeQuestion,
@@ -8,9 +8,9 @@ import {
   encodeValuesAnswer,
   type ListQuestion,
   type ValuesQuestion,
-} from '../../../services/telemetry/src/series/payloads.js';
-import { decodeValue, encodeValue } from '../../../services/telemetry/src/series/value-code.js';
-import { plain, type Plain } from './keys.js';
+} from '../../../services/telemetry/src/series/payloads.ts';
+import { decodeValue, encodeValue } from '../../../services/telemetry/src/series/value-code.ts';
+import { plain, type Plain } from './keys.ts';
 
 export const valuesQuestion: ValuesQuestion = {
   type: 'values',

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { Point } from '@noble/ed25519';
 import { fromHex, toHex } from '@starling/gossip';
-import { keyOf, plain, type Plain, signWith } from './keys.js';
+import { keyOf, plain, type Plain, signWith } from './keys.ts';
 
 type EdPoint = InstanceType<typeof Point>;
 

@@ -14,15 +14,15 @@ import {
   signingInput,
 } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { decodeMessage, encodeMessage, isUnknownMessage } from '../../../services/gossip/src/format/codec.js';
-import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
-import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
-import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.js';
-import { WebCertificate } from '../../../services/verification/src/certificate.js';
-import { explainCredential } from '../../../services/verification/src/credential-check.js';
-import { isNodeSignature } from '../../../services/verification/src/node-signature.js';
-import { plain } from './keys.js';
-import { payloadCodecs } from './payload-vectors.js';
+import { decodeMessage, encodeMessage, isUnknownMessage } from '../../../services/gossip/src/format/codec.ts';
+import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.ts';
+import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.ts';
+import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.ts';
+import { WebCertificate } from '../../../services/verification/src/certificate.ts';
+import { explainCredential } from '../../../services/verification/src/credential-check.ts';
+import { isNodeSignature } from '../../../services/verification/src/node-signature.ts';
+import { plain } from './keys.ts';
+import { payloadCodecs } from './payload-vectors.ts';
 
 hashes.sha512 = (message) => new Uint8Array(createHash('sha512').update(message).digest());
 

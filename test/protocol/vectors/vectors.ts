@@ -1,11 +1,11 @@
 /** The builders of the vector files. */
-import { credentialVectors } from './credential-vectors.js';
-import type { Plain } from './keys.js';
-import { messageVectors, refusedMessageVectors } from './message-vectors.js';
-import { payloadVectors } from './payload-vectors.js';
-import { recordVectors } from './record-vectors.js';
-import { seriesVectors } from './series-vectors.js';
-import { signatureVectors } from './signature-vectors.js';
+import { credentialVectors } from './credential-vectors.ts';
+import type { Plain } from './keys.ts';
+import { messageVectors, refusedMessageVectors } from './message-vectors.ts';
+import { payloadVectors } from './payload-vectors.ts';
+import { recordVectors } from './record-vectors.ts';
+import { seriesVectors } from './series-vectors.ts';
+import { signatureVectors } from './signature-vectors.ts';
 
 export const builders: Readonly<Record<string, () => Plain | Promise<Plain>>> = {
   'messages.json': messageVectors,

@@ -1,6 +1,6 @@
 /** Requests about expectations. Only the types of the routes are imported, so that their schemas stay out of the page. */
 import type { apiRoutes, CoverageResponse, ExpectationsResponse } from '@starling/contract';
-import { request, urlOf } from './rest.js';
+import { request, urlOf } from './rest.ts';
 
 type Routes = typeof apiRoutes;
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { fetchTrust, forgetNode, noAnswerText } from './rest.js';
+import { fetchTrust, forgetNode, noAnswerText } from './rest.ts';
 
 afterEach(() => {
   vi.unstubAllGlobals();

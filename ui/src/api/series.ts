@@ -1,6 +1,6 @@
 /** Requests for the series that the machines keep. Each request makes the shown node ask other machines. */
 import { earlyAnswerHeader, type SeriesListResponse, type SeriesResponse } from '@starling/contract';
-import { type GatewayApiError, isNotFound, request, urlOf } from './rest.js';
+import { type GatewayApiError, isNotFound, request, urlOf } from './rest.ts';
 
 type Fields = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 /** Signs in with the ticket that a link of `starling sign-in` carries in its fragment. */
 import { ref } from 'vue';
-import { ownName, signIn } from './rest.js';
+import { ownName, signIn } from './rest.ts';
 
 /** Why the link has not signed this browser in; empty if it has, or if the page was opened without such a link. */
 export const signInLinkError = ref('');

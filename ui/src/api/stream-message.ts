@@ -1,6 +1,6 @@
 /** Parses and validates the messages of the stream. */
 import { schemas, compileValidator, parseJson, type StreamMessage } from '@starling/contract';
-import { maxNodes } from '../domain/network-view.js';
+import { maxNodes } from '../domain/network-view.ts';
 
 /** `unknown`: a message type of a later version, to be ignored. `malformed`: an update is lost, so a new snapshot is needed. */
 export type ParsedMessage =

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StreamMessage, TimelineEvent } from '@starling/contract';
-import { maxNodes, type ShownNode } from '../domain/network-view.js';
-import { changesOf, nodeOf, snapshotOf } from '../domain/sample-network.fixture.js';
-import { openStream, type Stream } from './stream.js';
+import { maxNodes, type ShownNode } from '../domain/network-view.ts';
+import { changesOf, nodeOf, snapshotOf } from '../domain/sample-network.fixture.ts';
+import { openStream, type Stream } from './stream.ts';
 
 class FakeSocket {
   static readonly opened: FakeSocket[] = [];

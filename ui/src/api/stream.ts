@@ -1,8 +1,8 @@
 /** The WebSocket to the gateway. Reconnects after a lost connection, and resumes where the last one ended. */
 import { paths, type StreamMessage } from '@starling/contract';
-import type { StreamState } from '../domain/connection-status.js';
-import { streamKeyField, streamSecretField, urlOf } from './rest.js';
-import { readMessage } from './stream-message.js';
+import type { StreamState } from '../domain/connection-status.ts';
+import { streamKeyField, streamSecretField, urlOf } from './rest.ts';
+import { readMessage } from './stream-message.ts';
 
 export interface StreamListener {
   /**

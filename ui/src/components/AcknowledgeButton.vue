@@ -2,9 +2,9 @@
 /** Acknowledges an incident with one press. The same button then withdraws the acknowledgement, and so keeps the focus. */
 import { describeAcknowledgement, type Finding } from '@starling/contract';
 import { computed, defineAsyncComponent, ref } from 'vue';
-import { acknowledge, withdrawAcknowledgement } from '../api/rest.js';
-import { useAction } from '../stores/action.js';
-import { usePage } from '../stores/page.js';
+import { acknowledge, withdrawAcknowledgement } from '../api/rest.ts';
+import { useAction } from '../stores/action.ts';
+import { usePage } from '../stores/page.ts';
 
 const AcknowledgeDialog = defineAsyncComponent(() => import('./AcknowledgeDialog.vue'));
 

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** Offers fields for a name and a comment, and then acknowledges the incidents. */
 import { describeFinding, type Finding, maxSilenceTextBytes, printable } from '@starling/contract';
-import { acknowledge } from '../api/rest.js';
-import { useEditedValue } from '../stores/edited-value.js';
-import { usePage } from '../stores/page.js';
+import { acknowledge } from '../api/rest.ts';
+import { useEditedValue } from '../stores/edited-value.ts';
+import { usePage } from '../stores/page.ts';
 import ConflictChoice from './ConflictChoice.vue';
 import LimitedText from './LimitedText.vue';
 import PersonDialog from './PersonDialog.vue';

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** A list of changes, each with its machine and its time. */
 import type { Change } from '@starling/contract';
-import { describeChange } from '../domain/chart-changes.js';
-import { formatSince } from '../domain/format.js';
-import { useNetwork } from '../stores/network.js';
+import { describeChange } from '../domain/chart-changes.ts';
+import { formatSince } from '../domain/format.ts';
+import { useNetwork } from '../stores/network.ts';
 
 defineProps<{ changes: readonly Change[] }>();
 const network = useNetwork();

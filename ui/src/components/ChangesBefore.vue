@@ -2,7 +2,7 @@
 /** What changed before findings of one cause began, and the way back. */
 import { computed } from 'vue';
 import { type Finding, titleOf } from '@starling/contract';
-import { plainRowsOf } from '../domain/plain-words.js';
+import { plainRowsOf } from '../domain/plain-words.ts';
 import RowLines from './incident/RowLines.vue';
 
 const props = defineProps<{ findings: readonly Finding[] }>();

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Charts side by side that share one cursor. */
-import type { PlotContent } from '../domain/chart-content.js';
+import type { PlotContent } from '../domain/chart-content.ts';
 import ChartCard from './machine/ChartCard.vue';
 
 /** `restingMsOf` returns the time whose values a chart shows while the pointer is elsewhere. */

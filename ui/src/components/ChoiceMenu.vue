@@ -9,7 +9,7 @@ import {
   DropdownMenuRoot,
   DropdownMenuTrigger,
 } from 'reka-ui';
-import { stateDescriptions, stateWords, type NodeState } from '../domain/node-state.js';
+import { stateDescriptions, stateWords, type NodeState } from '../domain/node-state.ts';
 import StateIcon from './StateIcon.vue';
 
 export interface Choice {

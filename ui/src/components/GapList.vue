@@ -2,7 +2,7 @@
 /** Gaps with their remedies, and the commands for this installation. */
 import { type GapInfo, groupBy, placeOfGap, printable, stepsOfGap, timeOf } from '@starling/contract';
 import { computed } from 'vue';
-import { usePolicyEditing } from '../stores/policy.js';
+import { usePolicyEditing } from '../stores/policy.ts';
 import CodeText from './incident/CodeText.vue';
 import CommandSteps from './settings/CommandSteps.vue';
 

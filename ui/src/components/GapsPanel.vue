@@ -2,11 +2,11 @@
 /** Lists what is not watched, with the remedies. The list opens by itself when a gap needs attention. */
 import { computed, defineAsyncComponent, ref } from 'vue';
 import { countGaps, describeGapCount, printable } from '@starling/contract';
-import { fetchCoverage } from '../api/expectations.js';
-import { isNotFound } from '../api/rest.js';
-import { formatCount } from '../domain/format.js';
-import { usePage } from '../stores/page.js';
-import { usePoll } from '../stores/poll.js';
+import { fetchCoverage } from '../api/expectations.ts';
+import { isNotFound } from '../api/rest.ts';
+import { formatCount } from '../domain/format.ts';
+import { usePage } from '../stores/page.ts';
+import { usePoll } from '../stores/poll.ts';
 
 const GapList = defineAsyncComponent(() => import('./GapList.vue'));
 

@@ -2,11 +2,11 @@
 /** Is the network whole? The answer in one sentence, with its age. While cards show incidents, only screen readers get the sentence. */
 import { groupByIncident, headlineOf } from '@starling/contract';
 import { computed } from 'vue';
-import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
-import { newestAgeSeconds } from '../domain/network-view.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
-import { sampledOn } from '../stores/steady.js';
+import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
+import { newestAgeSeconds } from '../domain/network-view.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
+import { sampledOn } from '../stores/steady.ts';
 import Hint from './Hint.vue';
 
 /** `workloadCount`: the number of workloads in the chosen namespace; null while that number is unknown. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useTemplateRef, watchPostEffect } from 'vue';
-import { nodeStates, stateDescriptions, stateWords } from '../domain/node-state.js';
-import { usePage } from '../stores/page.js';
+import { nodeStates, stateDescriptions, stateWords } from '../domain/node-state.ts';
+import { usePage } from '../stores/page.ts';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';
 

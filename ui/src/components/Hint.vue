@@ -2,8 +2,8 @@
 /** The gateway's warning, or else its hint while nothing is wrong. Text between backticks is a command. */
 import { computed } from 'vue';
 import { learningSeconds, printable } from '@starling/contract';
-import { stateSeconds } from '../domain/network-view.js';
-import { useNetwork } from '../stores/network.js';
+import { stateSeconds } from '../domain/network-view.ts';
+import { useNetwork } from '../stores/network.ts';
 
 const network = useNetwork();
 /** The hint of the demo invites a fault, which a node that has just started could not explain. */

@@ -11,14 +11,14 @@ import {
   printable,
   victimsBeyondTitle,
 } from '@starling/contract';
-import { type AttentionItem, ownCheckNotesOf, victimRowsOf } from '../domain/attention.js';
+import { type AttentionItem, ownCheckNotesOf, victimRowsOf } from '../domain/attention.ts';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
-import { formatCount, formatSince } from '../domain/format.js';
-import { incidentIdOfFinding } from '../domain/logged-incidents.js';
-import { nameOf } from '../domain/network-view.js';
-import { plainRowsOf } from '../domain/plain-words.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { formatCount, formatSince } from '../domain/format.ts';
+import { incidentIdOfFinding } from '../domain/logged-incidents.ts';
+import { nameOf } from '../domain/network-view.ts';
+import { plainRowsOf } from '../domain/plain-words.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import AcknowledgeButton from './AcknowledgeButton.vue';
 import IncidentLink from './incident/IncidentLink.vue';
 import RowLines from './incident/RowLines.vue';

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A field for a text with a limit. Unlike `maxlength`, it keeps a longer text whole, and asks the user to shorten the text. */
 import { computed, useTemplateRef } from 'vue';
-import { formatCount } from '../domain/format.js';
+import { formatCount } from '../domain/format.ts';
 import FieldProblem from './FieldProblem.vue';
 
 defineOptions({ inheritAttrs: false });

@@ -2,11 +2,11 @@
 /** The machines: a list of a small network, and a map or on request a list of a large network. */
 import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
 import { isExpected, printable } from '@starling/contract';
-import { formatCount } from '../domain/format.js';
-import type { ViewName } from '../domain/page-url.js';
-import { maxOverviewNodes } from '../domain/vitals.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { formatCount } from '../domain/format.ts';
+import type { ViewName } from '../domain/page-url.ts';
+import { maxOverviewNodes } from '../domain/vitals.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
 import MixedVersions from './MixedVersions.vue';
 import NodeTable from './NodeTable.vue';

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The colour scale of the nodes. */
 import { computed } from 'vue';
-import { colourAt } from '../domain/colour-scale.js';
-import { formatQuantity } from '../domain/format.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { colourAt } from '../domain/colour-scale.ts';
+import { formatQuantity } from '../domain/format.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 
 const network = useNetwork();
 const page = usePage();

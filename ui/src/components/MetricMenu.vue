@@ -2,10 +2,10 @@
 /** Chooses the value that the graph or the map shows of each member: a few useful values, and a search for the rest. */
 import { computed, ref } from 'vue';
 import { DropdownMenuFilter } from 'reka-ui';
-import { printedUnit } from '../domain/format.js';
-import { offeredMetrics } from '../domain/metric-menu.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { printedUnit } from '../domain/format.ts';
+import { offeredMetrics } from '../domain/metric-menu.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
 
 /** `noun` stands in front of the chosen metric. */

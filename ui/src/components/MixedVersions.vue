@@ -2,8 +2,8 @@
 /** Says that the nodes run different versions. A click searches for the nodes that lack the newest version. */
 import { describeMixedVersions, groupByVersion } from '@starling/contract';
 import { computed } from 'vue';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 
 const network = useNetwork();
 const page = usePage();

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The cells of one group of the map. */
-import { colourAt, positionIn } from '../domain/colour-scale.js';
-import { nameOf, type ShownNode } from '../domain/network-view.js';
-import { isDown } from '../domain/node-state.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { colourAt, positionIn } from '../domain/colour-scale.ts';
+import { nameOf, type ShownNode } from '../domain/network-view.ts';
+import { isDown } from '../domain/node-state.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 
 /** `tabStop`: the id of the cell that Tab reaches. */
 defineProps<{ nodes: readonly ShownNode[]; tabStop: string | null }>();

@@ -2,11 +2,11 @@
 /** The nodes as a map: one cell for each, grouped by a label, with nodes in trouble first. */
 import { computed, ref, useTemplateRef } from 'vue';
 import { useElementSize } from '@vueuse/core';
-import { formatCount, formatMetric } from '../domain/format.js';
-import { nameOf } from '../domain/network-view.js';
-import { groupNodes } from '../domain/node-groups.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { formatCount, formatMetric } from '../domain/format.ts';
+import { nameOf } from '../domain/network-view.ts';
+import { groupNodes } from '../domain/node-groups.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import MetricLegend from './MetricLegend.vue';
 import NodeCells from './NodeCells.vue';
 

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** A row of the table. */
 import type { Finding } from '@starling/contract';
-import type { Trend } from '../domain/machine-summary.js';
-import type { ShownNode } from '../domain/network-view.js';
-import { isDown } from '../domain/node-state.js';
+import type { Trend } from '../domain/machine-summary.ts';
+import type { ShownNode } from '../domain/network-view.ts';
+import { isDown } from '../domain/node-state.ts';
 import NodeName from './NodeName.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';

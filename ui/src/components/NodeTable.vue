@@ -2,18 +2,18 @@
 /** All nodes as a table. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { describeFinding, formatMetric, isReplica, printable } from '@starling/contract';
-import { formatCount, formatSpan } from '../domain/format.js';
-import { describeMachineSilence } from '../domain/machine-silences.js';
-import { describePorts, summaryOf } from '../domain/machine-summary.js';
-import { ageSeconds } from '../domain/network-view.js';
-import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.js';
-import { hasVital, isAboutVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.js';
-import { useAllValues } from '../stores/all-values.js';
-import { useMachineSummaries } from '../stores/machine-summaries.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
-import { useSilences } from '../stores/silences.js';
-import { sampledOn } from '../stores/steady.js';
+import { formatCount, formatSpan } from '../domain/format.ts';
+import { describeMachineSilence } from '../domain/machine-silences.ts';
+import { describePorts, summaryOf } from '../domain/machine-summary.ts';
+import { ageSeconds } from '../domain/network-view.ts';
+import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.ts';
+import { hasVital, isAboutVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.ts';
+import { useAllValues } from '../stores/all-values.ts';
+import { useMachineSummaries } from '../stores/machine-summaries.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
+import { useSilences } from '../stores/silences.ts';
+import { sampledOn } from '../stores/steady.ts';
 import NodeRow, { type Gauge } from './NodeRow.vue';
 
 const network = useNetwork();

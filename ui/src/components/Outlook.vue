@@ -2,15 +2,15 @@
 /** What is worth knowing beside the open incidents: the last incident, recent changes, and without an outage what runs out next. */
 import { computed } from 'vue';
 import { type CheckInfo, diskOfResource, formatSpan, printable } from '@starling/contract';
-import { fetchNodes } from '../api/rest.js';
-import { certificateText } from '../domain/check-rows.js';
-import { type KnownNode, nameOf, readingsOf } from '../domain/network-view.js';
-import { maxOverviewNodes, mountpointOf } from '../domain/vitals.js';
-import { useRecentChanges } from '../stores/changes.js';
-import { useIncidentList } from '../stores/incidents.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
-import { usePoll } from '../stores/poll.js';
+import { fetchNodes } from '../api/rest.ts';
+import { certificateText } from '../domain/check-rows.ts';
+import { type KnownNode, nameOf, readingsOf } from '../domain/network-view.ts';
+import { maxOverviewNodes, mountpointOf } from '../domain/vitals.ts';
+import { useRecentChanges } from '../stores/changes.ts';
+import { useIncidentList } from '../stores/incidents.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
+import { usePoll } from '../stores/poll.ts';
 import ChangeRows from './ChangeRows.vue';
 import IncidentRows from './incident/IncidentRows.vue';
 

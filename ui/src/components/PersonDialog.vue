@@ -2,8 +2,8 @@
 /** A form that is sent under a person's name. The form asks for the name unless a proxy has signed the person in. */
 import { maxPersonLength, type Person } from '@starling/contract';
 import { onMounted, ref, useTemplateRef, watch } from 'vue';
-import { fetchSession, ownName } from '../api/rest.js';
-import { useAction } from '../stores/action.js';
+import { fetchSession, ownName } from '../api/rest.ts';
+import { useAction } from '../stores/action.ts';
 import LimitedText from './LimitedText.vue';
 
 const props = defineProps<{

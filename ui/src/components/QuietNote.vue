@@ -2,7 +2,7 @@
 /** Says why findings send no message. Shows nothing if one of the findings or of their victims alerts. */
 import { explainQuiet, type Finding } from '@starling/contract';
 import { computed } from 'vue';
-import { useNetwork } from '../stores/network.js';
+import { useNetwork } from '../stores/network.ts';
 
 const props = defineProps<{ findings: readonly Finding[] }>();
 const network = useNetwork();

@@ -3,12 +3,12 @@
 import { computed, ref } from 'vue';
 import { printable } from '@starling/contract';
 import { refDebounced } from '@vueuse/core';
-import { formatCount } from '../domain/format.js';
-import { hasWords, wordsOfIncident } from '../domain/incident-text.js';
-import { addressOfQuestion, questionOfMatch } from '../domain/series-question.js';
-import { useIncidentList } from '../stores/incidents.js';
-import { usePage } from '../stores/page.js';
-import { useMetricList } from '../stores/series.js';
+import { formatCount } from '../domain/format.ts';
+import { hasWords, wordsOfIncident } from '../domain/incident-text.ts';
+import { addressOfQuestion, questionOfMatch } from '../domain/series-question.ts';
+import { useIncidentList } from '../stores/incidents.ts';
+import { usePage } from '../stores/page.ts';
+import { useMetricList } from '../stores/series.ts';
 import IncidentRows from './incident/IncidentRows.vue';
 import MetricLink from './metrics/MetricLink.vue';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { Severity } from '../domain/timeline.js';
+import type { Severity } from '../domain/timeline.ts';
 
 /** SVG paths around the origin. Each severity has its own shape, for people who cannot tell the colours apart. */
 export const severityShapes: Readonly<Record<Severity, string>> = {

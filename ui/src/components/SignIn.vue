@@ -3,8 +3,8 @@
 import type { Session } from '@starling/contract';
 import { useEventListener } from '@vueuse/core';
 import { defineAsyncComponent, onMounted, ref, useTemplateRef } from 'vue';
-import { fetchSession, signIn, signOut, tokenRequests } from '../api/rest.js';
-import { signInLinkError } from '../api/sign-in-link.js';
+import { fetchSession, signIn, signOut, tokenRequests } from '../api/rest.ts';
+import { signInLinkError } from '../api/sign-in-link.ts';
 
 const SignInSteps = defineAsyncComponent(() => import('./settings/SignInSteps.vue'));
 const dialog = useTemplateRef('dialog');

@@ -2,8 +2,8 @@
 /** Says that findings are silenced, and offers to undo that. Shows nothing if none of them is. */
 import { describeSilence, type Finding } from '@starling/contract';
 import { computed, defineAsyncComponent } from 'vue';
-import { formatCount, formatDateTime } from '../domain/format.js';
-import { usePage } from '../stores/page.js';
+import { formatCount, formatDateTime } from '../domain/format.ts';
+import { usePage } from '../stores/page.ts';
 
 const SilenceUndo = defineAsyncComponent(() => import('./SilenceUndo.vue'));
 

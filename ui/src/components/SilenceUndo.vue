@@ -2,9 +2,9 @@
 /** The buttons that end the silences, and remove the mutes, of some findings. A maintenance window has no button. */
 import { type Finding, muteNameOf, printable } from '@starling/contract';
 import { computed, ref } from 'vue';
-import { useAction } from '../stores/action.js';
-import { usePage } from '../stores/page.js';
-import { endSilences } from '../stores/silences.js';
+import { useAction } from '../stores/action.ts';
+import { usePage } from '../stores/page.ts';
+import { endSilences } from '../stores/silences.ts';
 import UnmuteDialog from './policy/UnmuteDialog.vue';
 
 const props = defineProps<{ findings: readonly Finding[]; isOnlyForMutes: boolean }>();

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The symbol of a state, with the same shape as in the graph. */
-import type { NodeState } from '../domain/node-state.js';
+import type { NodeState } from '../domain/node-state.ts';
 
 defineProps<{ state: NodeState }>();
 </script>

@@ -2,10 +2,10 @@
 /** Tells the user about a problem with the connection or the page: in place of the network before there is any data, above it later. */
 import { computed, watchEffect } from 'vue';
 import { describeTelemetryOnly, differenceTexts, disagreementText, fallbackText } from '@starling/contract';
-import { alternatives } from '../domain/targets.js';
-import { formatSince, formatTimeOfDay } from '../domain/format.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { alternatives } from '../domain/targets.ts';
+import { formatSince, formatTimeOfDay } from '../domain/format.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import Notice from './Notice.vue';
 
 /** `hasFailed`: a component threw an error. */

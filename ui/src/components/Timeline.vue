@@ -2,11 +2,11 @@
 /** What happened, and when: a chart with a slider, and the list of events below it. Folded, it is one line. */
 import { computed, nextTick, ref, useTemplateRef } from 'vue';
 import { useClipboard } from '@vueuse/core';
-import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
-import { fittingSpan, type TimeSpan, timeSpanNames, timeSpans } from '../domain/time-axis.js';
-import type { EntryItem, TimelineEntry } from '../domain/timeline-entries.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
+import { fittingSpan, type TimeSpan, timeSpanNames, timeSpans } from '../domain/time-axis.ts';
+import type { EntryItem, TimelineEntry } from '../domain/timeline-entries.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import TimelineChart from './TimelineChart.vue';

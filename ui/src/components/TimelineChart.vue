@@ -2,11 +2,11 @@
 /** Problems and events over time. It is also a slider that selects the time to show. */
 import { computed, ref, useTemplateRef } from 'vue';
 import { useElementSize } from '@vueuse/core';
-import { formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
-import { gapsBetween, ticksBetween } from '../domain/time-axis.js';
-import { layOutTimeline } from '../domain/timeline-layout.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage } from '../stores/page.js';
+import { formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
+import { gapsBetween, ticksBetween } from '../domain/time-axis.ts';
+import { layOutTimeline } from '../domain/timeline-layout.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage } from '../stores/page.ts';
 import SeverityIcon from './SeverityIcon.vue';
 
 /** `isThin`: one line, without texts. */

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The pages, the search, whose view of the network is shown, and whether that view is current. */
 import { computed, useTemplateRef } from 'vue';
-import { formatSpan } from '../domain/format.js';
-import { useNetwork } from '../stores/network.js';
-import { usePage, type Theme } from '../stores/page.js';
+import { formatSpan } from '../domain/format.ts';
+import { useNetwork } from '../stores/network.ts';
+import { usePage, type Theme } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
 import IncidentLink from './incident/IncidentLink.vue';
 import NodeName from './NodeName.vue';

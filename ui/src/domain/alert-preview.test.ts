@@ -1,7 +1,7 @@
 import type { SeriesLine, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { askSingleSeries, firingSpans, isPartial } from './alert-preview.js';
-import { describeThresholds, proposeThreshold, ruleFieldsOf, scaleOf, thresholdOf, whereOf } from './rule-form.js';
+import { askSingleSeries, firingSpans, isPartial } from './alert-preview.ts';
+import { describeThresholds, proposeThreshold, ruleFieldsOf, scaleOf, thresholdOf, whereOf } from './rule-form.ts';
 
 const minute = 60_000;
 const metric = { name: 'starling.service.memory.usage', title: 'Memory', unit: 'By', combine: 'sum' } as const;

@@ -9,8 +9,8 @@ import {
   type SeriesLine,
   type SeriesResponse,
 } from '@starling/contract';
-import type { AlertChoice } from './rule-form.js';
-import type { Period } from './view-history.js';
+import type { AlertChoice } from './rule-form.ts';
+import type { Period } from './view-history.ts';
 
 /** What a chart draws. The threshold is null if a line combines several series, and so cannot be compared with it. */
 export interface AlertPreview {

@@ -2,10 +2,10 @@ import { inState } from '@starling/contract';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { rejectionReasons } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../test/support/findings.js';
-import { attentionOf, ownCheckNotesOf, transientMs, victimRowsOf } from './attention.js';
-import { viewOfSnapshot, viewWithChanges, type NetworkView, type ShownNode } from './network-view.js';
-import { changesOf, idOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { findingOf } from '../../../test/support/findings.ts';
+import { attentionOf, ownCheckNotesOf, transientMs, victimRowsOf } from './attention.ts';
+import { viewOfSnapshot, viewWithChanges, type NetworkView, type ShownNode } from './network-view.ts';
+import { changesOf, idOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const nowMs = Date.parse('2026-11-24T12:00:00Z');
 

@@ -17,11 +17,11 @@ import {
   traitsOf,
 } from '@starling/contract';
 import { rejectionAdvice } from '@starling/monitor/members/presence/rejections';
-import { type FindingRow, findingRowsOf } from './finding-rows.js';
-import { formatCount, formatMetric, formatSpan } from './format.js';
-import { shownMetric } from './metric-choice.js';
-import { nameOf, type NetworkView } from './network-view.js';
-import type { Severity } from './timeline.js';
+import { type FindingRow, findingRowsOf } from './finding-rows.ts';
+import { formatCount, formatMetric, formatSpan } from './format.ts';
+import { shownMetric } from './metric-choice.ts';
+import { nameOf, type NetworkView } from './network-view.ts';
+import type { Severity } from './timeline.ts';
 
 export interface AttentionItem {
   /** Stays the same while the problem lasts. */

@@ -1,8 +1,8 @@
 /** Selects the changes that a chart marks: the changes of the services, sites or machines that it draws. */
 import { type Change, printable, type SeriesResponse } from '@starling/contract';
 import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
-import type { PlotTick } from './chart-content.js';
-import { type SeriesQuestion, valuesInFilter } from './series-question.js';
+import type { PlotTick } from './chart-content.ts';
+import { type SeriesQuestion, valuesInFilter } from './series-question.ts';
 import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 
 export function describeChange({ name, text }: Change, isSingleMachine: boolean): string {

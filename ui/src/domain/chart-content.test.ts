@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../test/support/findings.js';
-import { axisEndMs, type ChartFacts, contentOf, legendOf } from './chart-content.js';
-import type { Chart } from './machine-charts.js';
-import { idOf } from './sample-network.fixture.js';
+import { findingOf } from '../../../test/support/findings.ts';
+import { axisEndMs, type ChartFacts, contentOf, legendOf } from './chart-content.ts';
+import type { Chart } from './machine-charts.ts';
+import { idOf } from './sample-network.fixture.ts';
 
 const fromMs = 1_800_000_000_000;
 const chart: Chart = {

@@ -1,7 +1,7 @@
 import type { CheckInfo } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { availabilityText, certificateText, describeStrip, isNamedAfterContainer, runsOf } from './check-rows.js';
-import { formatSince } from './format.js';
+import { availabilityText, certificateText, describeStrip, isNamedAfterContainer, runsOf } from './check-rows.ts';
+import { formatSince } from './format.ts';
 
 const nowMs = Date.UTC(2027, 0, 10, 12, 10);
 const at = (hour: number, minute: number) => formatSince(Date.UTC(2027, 0, 10, hour, minute), nowMs);

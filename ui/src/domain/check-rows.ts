@@ -1,6 +1,6 @@
 /** The words and the strips of checks. */
 import { type CheckInfo, type ChecksResponse, dayMs, declarerOf } from '@starling/contract';
-import { formatSince } from './format.js';
+import { formatSince } from './format.ts';
 
 /** What each digit of a strip stands for. */
 const slotResults = ['none', 'passed', 'failed', 'mixed'] as const;

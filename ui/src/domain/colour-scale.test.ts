@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { valueRangeOf, positionIn, colourAt } from './colour-scale.js';
+import { valueRangeOf, positionIn, colourAt } from './colour-scale.ts';
 
 const lightness = (colour: string) => Number(/^oklch\(([\d.]+) /.exec(colour)?.[1]);
 

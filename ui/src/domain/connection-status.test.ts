@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { connectionStatus, type ConnectionFacts } from './connection-status.js';
+import { connectionStatus, type ConnectionFacts } from './connection-status.ts';
 
 const facts: ConnectionFacts = {
   stream: 'open',

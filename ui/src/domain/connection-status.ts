@@ -1,6 +1,6 @@
 /** How current the data on the page is, and what the operator can do when the connection to the gateway or its node is lost. */
 import type { UpstreamStatus } from '@starling/contract';
-import { formatSince, formatSpan } from './format.js';
+import { formatSince, formatSpan } from './format.ts';
 
 /**
  * State of the WebSocket. In the last four, a new connection is being made. `refused`: the last one did not open.

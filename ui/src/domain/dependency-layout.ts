@@ -4,8 +4,8 @@
  * lengths are CSS pixels.
  */
 import { groupBy } from '@starling/contract';
-import type { Arrow, Box, DependencyMap, Frame } from './dependency-map.js';
-import type { Area } from './graph-layout.js';
+import type { Arrow, Box, DependencyMap, Frame } from './dependency-map.ts';
+import type { Area } from './graph-layout.ts';
 
 export interface PictureLayout {
   readonly height: number;

@@ -1,9 +1,9 @@
 import { firstCommandOf, type Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { layoutPicture } from './dependency-layout.js';
-import { type DependencyMap, dependencyMapOf, partOfMap } from './dependency-map.js';
-import type { Area } from './graph-layout.js';
-import { findingOf, graphOf, type Pair } from '../../../services/monitor/src/core/causes/service-graph.fixture.js';
+import { layoutPicture } from './dependency-layout.ts';
+import { type DependencyMap, dependencyMapOf, partOfMap } from './dependency-map.ts';
+import type { Area } from './graph-layout.ts';
+import { findingOf, graphOf, type Pair } from '../../../services/monitor/src/core/causes/service-graph.fixture.ts';
 import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 
 function mapOf(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeFailures } from './failed-requests.js';
+import { describeFailures } from './failed-requests.ts';
 
 it('each part whose requests fail is named once, with the age of its oldest answer', () => {
   const failures = Object.entries({

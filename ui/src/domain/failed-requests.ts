@@ -1,6 +1,6 @@
 /** Says which parts of the page are old because their requests fail. */
 import { listOf } from '@starling/contract';
-import { formatSpan } from './format.js';
+import { formatSpan } from './format.ts';
 
 export interface FailedRequest {
   readonly url: string;

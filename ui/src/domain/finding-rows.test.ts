@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findingRowsOf } from './finding-rows.js';
-import { findingOf } from '../../../services/monitor/src/core/causes/service-graph.fixture.js';
+import { findingRowsOf } from './finding-rows.ts';
+import { findingOf } from '../../../services/monitor/src/core/causes/service-graph.fixture.ts';
 
 it('a site with a lead has its own row, and the sites without a lead share a row', () => {
   const lead = { type: 'change', title: 'web was rolled out', text: '', time: '2027-01-10T12:00:00Z' } as const;

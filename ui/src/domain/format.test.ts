@@ -7,7 +7,7 @@ import {
   metricTitle,
   printedUnit,
   threeDigits,
-} from './format.js';
+} from './format.ts';
 
 it.each([
   [0, '0'],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { blendLayouts, type GraphLayout, largePlaces, layoutGraph } from './graph-layout.js';
-import { fitName, type Line, placeFigures, shortQuantity } from './graph-scene.js';
-import { reseat, type Seating } from './graph-seats.js';
-import type { MeshPlace } from './mesh.js';
+import { blendLayouts, type GraphLayout, largePlaces, layoutGraph } from './graph-layout.ts';
+import { fitName, type Line, placeFigures, shortQuantity } from './graph-scene.ts';
+import { reseat, type Seating } from './graph-seats.ts';
+import type { MeshPlace } from './mesh.ts';
 
 function placeOf(key: string, size: number, fields: Partial<MeshPlace> = {}): MeshPlace {
   const machines = Array.from({ length: size }, (_, index) => `${key}-${index}`);

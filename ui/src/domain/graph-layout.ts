@@ -4,8 +4,8 @@
  * simulated, so the graph is at rest. All lengths are CSS pixels.
  */
 import { groupBy } from '@starling/contract';
-import { type Seating, seatsInCard, seatsInDisc, seatSize, type Spot } from './graph-seats.js';
-import type { MeshPlace } from './mesh.js';
+import { type Seating, seatsInCard, seatsInDisc, seatSize, type Spot } from './graph-seats.ts';
+import type { MeshPlace } from './mesh.ts';
 
 export interface Point {
   readonly x: number;

@@ -1,7 +1,7 @@
 /** Chooses the lines and texts of the graph, so that the graph stays readable with thousands of connections. */
-import { cutMiddle, formatQuantity, formatRoundTrip, formatSpan } from './format.js';
-import { centreOf, type GraphLayout, type Point, pointOnCurve } from './graph-layout.js';
-import type { Mesh, MeshLink } from './mesh.js';
+import { cutMiddle, formatQuantity, formatRoundTrip, formatSpan } from './format.ts';
+import { centreOf, type GraphLayout, type Point, pointOnCurve } from './graph-layout.ts';
+import type { Mesh, MeshLink } from './mesh.ts';
 
 export interface Line {
   /** Node ids, or for a band the keys of two places. */

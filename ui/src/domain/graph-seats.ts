@@ -2,8 +2,8 @@
  * Gives each machine a seat in its place. A machine keeps its seat, and each place has spare seats, so that no machine
  * moves when another machine joins or is forgotten. All lengths are CSS pixels.
  */
-import type { Area, Point } from './graph-layout.js';
-import type { MeshPlace } from './mesh.js';
+import type { Area, Point } from './graph-layout.ts';
+import type { MeshPlace } from './mesh.ts';
 
 /** The node id on each seat, by the key of the place. A free seat is null. */
 export type Seating = ReadonlyMap<string, readonly (string | null)[]>;

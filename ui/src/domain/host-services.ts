@@ -1,7 +1,7 @@
 /** Turns the record `services` of a host into the rows of its table. */
 import { decodeUnit, type Finding, printable, toneOfHostService } from '@starling/contract';
-import { cpuText, memoryText } from './service-rows.js';
-import type { Severity } from './timeline.js';
+import { cpuText, memoryText } from './service-rows.ts';
+import type { Severity } from './timeline.ts';
 
 interface HostService {
   readonly unit: string;

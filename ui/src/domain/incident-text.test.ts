@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { chartWindowOf, splitCode } from './incident-text.js';
+import { chartWindowOf, splitCode } from './incident-text.ts';
 
 const hourMs = 3_600_000;
 

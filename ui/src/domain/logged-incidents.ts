@@ -6,8 +6,8 @@ import {
   type IncidentInfo,
   type IncidentsResponse,
 } from '@starling/contract';
-import { type NetworkView, stateSeconds } from './network-view.js';
-import { pageTimeOf } from './timeline.js';
+import { type NetworkView, stateSeconds } from './network-view.ts';
+import { pageTimeOf } from './timeline.ts';
 
 export interface DatedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 'finding'> {
   readonly fromMs: number;

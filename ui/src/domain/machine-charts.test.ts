@@ -1,12 +1,12 @@
 import type { Finding, MetricInfo } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../test/support/findings.js';
-import { isEmptyFileSystem, legendOf, type PlotContent } from './chart-content.js';
-import { formatQuantity } from './format.js';
-import { type Chart, chartsOf, explains } from './machine-charts.js';
-import { capacityOf, factsOf } from './machine-facts.js';
-import { idOf, metricOf, nodeOf } from './sample-network.fixture.js';
-import { hasVital, vitalNames, vitalsOf } from './vitals.js';
+import { findingOf } from '../../../test/support/findings.ts';
+import { isEmptyFileSystem, legendOf, type PlotContent } from './chart-content.ts';
+import { formatQuantity } from './format.ts';
+import { type Chart, chartsOf, explains } from './machine-charts.ts';
+import { capacityOf, factsOf } from './machine-facts.ts';
+import { idOf, metricOf, nodeOf } from './sample-network.fixture.ts';
+import { hasVital, vitalNames, vitalsOf } from './vitals.ts';
 
 const diskId = (path: string) => `system.filesystem.utilization{system.filesystem.mountpoint="${path}"}`;
 const at = (path: string) => ({ attributes: { 'system.filesystem.mountpoint': path } });

@@ -1,8 +1,8 @@
 /** Which charts the page of a machine has, and which findings each of them explains. */
 import { directions, type Finding, isOwnMetric, type MetricInfo, printable } from '@starling/contract';
 import { timeLeftIdOf } from '@starling/monitor/host/forecasts/share-kinds';
-import { isRatio, metricTitle } from './format.js';
-import { drawnMetric, shownMetric } from './metric-choice.js';
+import { isRatio, metricTitle } from './format.ts';
+import { drawnMetric, shownMetric } from './metric-choice.ts';
 
 export interface ChartLine {
   /** Id. */

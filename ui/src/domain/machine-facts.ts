@@ -1,8 +1,8 @@
 /** What a machine is, from its metrics and labels. */
 import { describePlace, type MetricInfo, placesOf, printable } from '@starling/contract';
-import { formatQuantity, formatSpan } from './format.js';
-import type { Chart } from './machine-charts.js';
-import type { ShownNode } from './network-view.js';
+import { formatQuantity, formatSpan } from './format.ts';
+import type { Chart } from './machine-charts.ts';
+import type { ShownNode } from './network-view.ts';
 
 type Described = Pick<ShownNode, 'values' | 'labels' | 'state'>;
 type Definitions = ReadonlyMap<string, MetricInfo>;

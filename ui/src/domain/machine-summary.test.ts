@@ -1,6 +1,6 @@
 import type { ExpectationInfo } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { summaryOf, trendOf } from './machine-summary.js';
+import { summaryOf, trendOf } from './machine-summary.ts';
 
 const expected = (name: string, state = 'working', kind = 'port'): ExpectationInfo => ({
   id: '',

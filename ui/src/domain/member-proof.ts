@@ -18,7 +18,7 @@ import {
   SignedMember,
   type SignedState,
 } from '@starling/verification';
-import { readingsOf, type ShownNode } from './network-view.js';
+import { readingsOf, type ShownNode } from './network-view.ts';
 
 /** Values as an answer of the gateway has them. */
 export interface SentValues {

@@ -1,8 +1,8 @@
 /** Answers an operator's questions about the mesh: what hangs on one machine, what is behind a router, and what uses TCP. */
 import { groupBy, listOf, printable, tcpReasonTexts } from '@starling/contract';
-import { formatRoundTrip } from './format.js';
-import type { Mesh, MeshLink } from './mesh.js';
-import { nameOf, type NetworkView } from './network-view.js';
+import { formatRoundTrip } from './format.ts';
+import type { Mesh, MeshLink } from './mesh.ts';
+import { nameOf, type NetworkView } from './network-view.ts';
 
 /** A place whose connections to all other places end at one machine, which is inside or outside the place. */
 export interface Hinge {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { linesOf } from './graph-scene.js';
-import { type Attachment, type MeshInput, meshOf } from './mesh.js';
-import { answersOf, describeLink, hingesOf } from './mesh-answers.js';
-import { type ShownNode, viewOfSnapshot } from './network-view.js';
-import { idOf, nodeOf, peerOf, snapshotOf } from './sample-network.fixture.js';
+import { linesOf } from './graph-scene.ts';
+import { type Attachment, type MeshInput, meshOf } from './mesh.ts';
+import { answersOf, describeLink, hingesOf } from './mesh-answers.ts';
+import { type ShownNode, viewOfSnapshot } from './network-view.ts';
+import { idOf, nodeOf, peerOf, snapshotOf } from './sample-network.fixture.ts';
 
 interface Given
   extends

@@ -9,8 +9,8 @@ import {
   type TcpReason,
 } from '@starling/contract';
 import { placeNamesOf } from '@starling/monitor/members/links/attachment';
-import { formatQuantity } from './format.js';
-import type { NetworkView, ShownNode } from './network-view.js';
+import { formatQuantity } from './format.ts';
+import type { NetworkView, ShownNode } from './network-view.ts';
 
 export type Attachment = NonNullable<NetworkResponse['nodes'][number]['attachment']>;
 

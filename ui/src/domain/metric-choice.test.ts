@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { chooseMetric, metricsOf, shownMetric } from './metric-choice.js';
-import { offeredMetrics } from './metric-menu.js';
-import { viewOfSnapshot } from './network-view.js';
-import { metricOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { chooseMetric, metricsOf, shownMetric } from './metric-choice.ts';
+import { offeredMetrics } from './metric-menu.ts';
+import { viewOfSnapshot } from './network-view.ts';
+import { metricOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const shown = (name: string, type: 'gauge' | 'counter' = 'gauge') => shownMetric(name, metricOf(name, { type }));
 

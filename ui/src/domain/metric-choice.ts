@@ -1,7 +1,7 @@
 /** The metrics that nodes report, and the metric that colours the nodes. */
 import type { MetricInfo } from '@starling/contract';
-import { metricTitle } from './format.js';
-import type { NetworkView } from './network-view.js';
+import { metricTitle } from './format.ts';
+import type { NetworkView } from './network-view.ts';
 
 /** A metric as the page shows it. */
 export interface ShownMetric {

@@ -1,6 +1,6 @@
 /** The entries of the menu that chooses the value in the graph and the map. */
-import { hasWords } from './incident-text.js';
-import { type ShownMetric, usefulMetrics } from './metric-choice.js';
+import { hasWords } from './incident-text.ts';
+import { type ShownMetric, usefulMetrics } from './metric-choice.ts';
 
 /** The members describe themselves with these metrics, whose values say nothing. */
 const descriptive = ['starling.source.unmeasured', 'starling.system.info'];

@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
-import { graphOfNamespace } from './namespace-view.js';
+import { graphOfNamespace } from './namespace-view.ts';
 
 const arrows = [
   'check//shop > service//shop/web',

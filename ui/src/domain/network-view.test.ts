@@ -11,8 +11,8 @@ import {
   type KnownNode,
   type NetworkView,
   sendingText,
-} from './network-view.js';
-import { changesOf, idOf, metricOf, nodeOf, peerOf, snapshotOf, streamed } from './sample-network.fixture.js';
+} from './network-view.ts';
+import { changesOf, idOf, metricOf, nodeOf, peerOf, snapshotOf, streamed } from './sample-network.fixture.ts';
 
 const before = viewOfSnapshot(
   snapshotOf([nodeOf(0), nodeOf(1), nodeOf(2)], {

@@ -12,7 +12,7 @@ import type {
   SnapshotMessage,
   StreamedNode,
 } from '@starling/contract';
-import { updateRejectionTimes, type RejectionTimes } from './rejections.js';
+import { updateRejectionTimes, type RejectionTimes } from './rejections.ts';
 
 /** A node with its newest record. `values` has the main metrics only. */
 export type ShownNode = Omit<NodeSummary, 'view'>;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { viewOfSnapshot, type ShownNode } from './network-view.js';
-import { groupNodes, usefulLabels } from './node-groups.js';
-import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { viewOfSnapshot, type ShownNode } from './network-view.ts';
+import { groupNodes, usefulLabels } from './node-groups.ts';
+import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const zones = ['a', 'a', 'a', 'b', 'b', 'b'];
 const viewOf = (fields: (i: number) => Partial<ShownNode>) =>

@@ -1,6 +1,6 @@
 /** Groups the nodes by a label, for the map and for the columns of the table. */
 import { compareNames, kubernetesClusterLabel, printable, withPlainZoneLabel, zoneOf } from '@starling/contract';
-import type { NetworkView, ShownNode } from './network-view.js';
+import type { NetworkView, ShownNode } from './network-view.ts';
 
 /** A label with more values than this divides the nodes into too many groups. */
 const maxGroups = 12;

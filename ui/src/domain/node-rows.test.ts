@@ -1,8 +1,8 @@
 import { findingsOf } from '@starling/monitor/status-findings';
 import { expect, it } from 'vitest';
-import { viewOfSnapshot, type NetworkView } from './network-view.js';
-import { defaultSort, foldFine, matcher, rowsOf, type Sort, type RowFacts } from './node-rows.js';
-import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { viewOfSnapshot, type NetworkView } from './network-view.ts';
+import { defaultSort, foldFine, matcher, rowsOf, type Sort, type RowFacts } from './node-rows.ts';
+import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const cpu = 'system.cpu.utilization';
 const view = viewOfSnapshot(

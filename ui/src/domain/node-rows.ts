@@ -1,8 +1,8 @@
 /** Searches and sorts the nodes for the table. */
 import { compareNames, type Finding } from '@starling/contract';
-import { nameOf, type KnownNode, type Measured, type NetworkView } from './network-view.js';
-import { stateText } from './node-state.js';
-import { type Vitals, vitalNames, vitalsOf } from './vitals.js';
+import { nameOf, type KnownNode, type Measured, type NetworkView } from './network-view.ts';
+import { stateText } from './node-state.ts';
+import { type Vitals, vitalNames, vitalsOf } from './vitals.ts';
 
 const sortColumns = ['state', 'name', ...vitalNames] as const;
 export type SortColumn = (typeof sortColumns)[number];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { parseQuery, formatQuery, type PageState } from './page-url.js';
-import { defaultSort } from './node-rows.js';
-import { idOf } from './sample-network.fixture.js';
+import { parseQuery, formatQuery, type PageState } from './page-url.ts';
+import { defaultSort } from './node-rows.ts';
+import { idOf } from './sample-network.fixture.ts';
 
 const plain: PageState = {
   node: null,

@@ -1,9 +1,9 @@
 /** The state of the page in the query of its URL, so that a link shows the same view. */
 import { parseIncidentId } from '@starling/contract';
-import { defaultSort, isSortColumn, type Sort } from './node-rows.js';
-import { type ChartRange, chartRangeNames } from './series.js';
-import { type TimeSpan, timeSpanNames } from './time-axis.js';
-import type { Period } from './view-history.js';
+import { defaultSort, isSortColumn, type Sort } from './node-rows.ts';
+import { type ChartRange, chartRangeNames } from './series.ts';
+import { type TimeSpan, timeSpanNames } from './time-axis.ts';
+import type { Period } from './view-history.ts';
 
 const viewNames = ['map', 'list'] as const;
 export type ViewName = (typeof viewNames)[number];

@@ -1,7 +1,7 @@
 /** The words with which the page marks what a member has not signed. */
 import { printable } from '@starling/contract';
 import type { AlteredText, AlteredValue } from '@starling/verification';
-import { formatQuantity, metricTitle } from './format.js';
+import { formatQuantity, metricTitle } from './format.ts';
 
 const quantityOf = (value: number, { metric }: AlteredValue): string => formatQuantity(value, metric.unit, metric.name);
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { summarizeReceivers } from './receivers.js';
+import { summarizeReceivers } from './receivers.ts';
 
 const differencesOf = (...entries: (readonly [string, string, number | null])[]): readonly string[] =>
   summarizeReceivers(entries.map(([sender, receiver, checksum]) => ({ sender, receiver, checksum, isFailing: false })))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { axisPeriodOf, placeLabels, ticksOf } from './report-axis.js';
+import { axisPeriodOf, placeLabels, ticksOf } from './report-axis.ts';
 
 const minuteMs = 60_000;
 const incident = { fromMs: 100 * minuteMs, toMs: 108 * minuteMs };

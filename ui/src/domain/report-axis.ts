@@ -1,8 +1,8 @@
 /** Places the spans and the events of a report on one time axis. Positions are shares of the axis, from 0 to 1. */
 import { dayMs } from '@starling/contract';
-import { formatDateTime, formatTimeOfDay } from './format.js';
-import { ticksBetween } from './time-axis.js';
-import type { Period } from './view-history.js';
+import { formatDateTime, formatTimeOfDay } from './format.ts';
+import { ticksBetween } from './time-axis.ts';
+import type { Period } from './view-history.ts';
 
 const minMarginMs = 60_000;
 /** The axis reaches this far for an event, or for the duration of the incident. More would squeeze the incident. */

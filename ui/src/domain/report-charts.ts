@@ -1,6 +1,6 @@
 /** Turns the charts that an incident has kept into plots. */
 import { isRatio, type ReportChart } from '@starling/contract';
-import type { PlotBand, PlotContent, PlotTick } from './chart-content.js';
+import type { PlotBand, PlotContent, PlotTick } from './chart-content.ts';
 
 const labels: Readonly<Record<string, string>> = { failing: 'failing', requests: 'requests' };
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeImpossible, scaleOf, whereOf } from './rule-form.js';
+import { describeImpossible, scaleOf, whereOf } from './rule-form.ts';
 
 it('a rule selects a masked label on every machine', () => {
   expect(whereOf({ metric: 'up', filter: 'peer="ADDRESS:80 (5f0c21ab)"' })).toEqual({ peer: ['ADDRESS:80'] });

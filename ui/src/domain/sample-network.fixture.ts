@@ -1,6 +1,6 @@
 /** Messages and nodes for tests. */
 import type { ChangesMessage, MetricInfo, Peer, SnapshotMessage, StreamedRecords } from '@starling/contract';
-import type { ShownNode } from './network-view.js';
+import type { ShownNode } from './network-view.ts';
 
 export const sessionName = 'a';
 

@@ -1,8 +1,8 @@
 import type { Change, ListedSeriesMetric, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { changesOfChart } from './chart-changes.js';
-import { chartsOf } from './machine-charts.js';
-import { metricOf } from './sample-network.fixture.js';
+import { changesOfChart } from './chart-changes.ts';
+import { chartsOf } from './machine-charts.ts';
+import { metricOf } from './sample-network.fixture.ts';
 import {
   changeOf,
   croppedSeries,
@@ -11,7 +11,7 @@ import {
   plotOfSeries,
   seriesOfChart,
   stackedValues,
-} from './series-plot.js';
+} from './series-plot.ts';
 import {
   addressOfQuestion,
   questionOf,
@@ -20,7 +20,7 @@ import {
   serviceMemory,
   valuesInFilter,
   withLabel,
-} from './series-question.js';
+} from './series-question.ts';
 
 const fromMs = Date.UTC(2027, 0, 1);
 const period = { fromMs, toMs: fromMs + 180_000 };

@@ -10,11 +10,11 @@ import {
   type SeriesResponse,
   titledLines,
 } from '@starling/contract';
-import type { PlotBand, PlotContent, PlotLine, PlotTick } from './chart-content.js';
-import type { Chart } from './machine-charts.js';
-import { checkUp } from './series-question.js';
-import { type Series, timesOf } from './series.js';
-import type { Period } from './view-history.js';
+import type { PlotBand, PlotContent, PlotLine, PlotTick } from './chart-content.ts';
+import type { Chart } from './machine-charts.ts';
+import { checkUp } from './series-question.ts';
+import { type Series, timesOf } from './series.ts';
+import type { Period } from './view-history.ts';
 
 /** An answer with its times on the page clock. */
 export interface DatedSeries {

@@ -1,8 +1,8 @@
 /** What a chart asks the machines, and how the address of the page "Metrics" states that question. */
 import type { ListedSeriesMetric, MetricInfo } from '@starling/contract';
 import { eachSeries, filterOf, groupBy } from '@starling/contract';
-import type { Chart } from './machine-charts.js';
-import type { PageState } from './page-url.js';
+import type { Chart } from './machine-charts.ts';
+import type { PageState } from './page-url.ts';
 
 /** The fields of `/v1/series/values`, without the time. An empty field leaves the choice to the node. */
 export interface SeriesQuestion {

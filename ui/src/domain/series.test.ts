@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fittingRange, medianOfOthers, roundCeiling, seriesOf, stepValueAt, withoutPauses } from './series.js';
+import { fittingRange, medianOfOthers, roundCeiling, seriesOf, stepValueAt, withoutPauses } from './series.ts';
 
 /** The clock of the node is far from the page's clock, on which the answer arrives at 100 s. */
 const answerOf = (byNode: Record<string, (number | null)[]>) => ({

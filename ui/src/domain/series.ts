@@ -1,7 +1,7 @@
 /** The past values of metrics, on the page clock, and the ranges and scales in which charts show them. */
 import type { HistoryResponse } from '@starling/contract';
-import { pageTimeOf } from './timeline.js';
-import type { Period } from './view-history.js';
+import { pageTimeOf } from './timeline.ts';
+import type { Period } from './view-history.ts';
 
 export interface Series {
   /** The start of the first step. */

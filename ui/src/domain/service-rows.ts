@@ -1,7 +1,7 @@
 /** Presents the node's list of services. */
 import { decodeUnit, printable, type ServiceStatus } from '@starling/contract';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
-import { formatQuantity, formatSince } from './format.js';
+import { formatQuantity, formatSince } from './format.ts';
 
 /** A service whose `now` includes its time. */
 export type ServiceRow = Omit<ServiceStatus, 'time'>;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkUrlsOf, plainNameOf, proposeCheckName } from './setup-steps.js';
+import { checkUrlsOf, plainNameOf, proposeCheckName } from './setup-steps.ts';
 
 it('the proposed name of a check is free, and has no password', () => {
   expect(proposeCheckName('https://kim:secret@shop.example/health', ['shop.example'])).toBe('shop.example-2');

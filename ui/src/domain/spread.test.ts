@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { countOthers, describeTrace, hopsAt, mainRoute, type Trace } from './spread.js';
+import { countOthers, describeTrace, hopsAt, mainRoute, type Trace } from './spread.ts';
 
 const members = (length: number, labels = {}) => Array.from({ length }, () => ({ labels }));
 

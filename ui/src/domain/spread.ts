@@ -1,6 +1,6 @@
 /** Plays a measured trace, slowed down. */
 import { type Labelled, nounOfMembers, type TraceResponse } from '@starling/contract';
-import { formatCount } from './format.js';
+import { formatCount } from './format.ts';
 
 export type Trace = NonNullable<TraceResponse['trace']>;
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { viewOfSnapshot } from './network-view.js';
-import { listTargets, alternatives } from './targets.js';
-import { nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { viewOfSnapshot } from './network-view.ts';
+import { listTargets, alternatives } from './targets.ts';
+import { nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const names = ['node-0', 'node-1', 'node-2', 'node-3', 'node-4', 'elsewhere'];
 const view = viewOfSnapshot(

@@ -1,6 +1,6 @@
 /** The nodes whose view the gateway can show (its targets), with their last known state. */
-import type { NetworkView } from './network-view.js';
-import { isDown, nodeStates, type NodeState } from './node-state.js';
+import type { NetworkView } from './network-view.ts';
+import { isDown, nodeStates, type NodeState } from './node-state.ts';
 
 export interface TargetOption {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { fittingSpan, gapsBetween, ticksBetween } from './time-axis.js';
-import { maxGapMs } from './view-history.js';
+import { fittingSpan, gapsBetween, ticksBetween } from './time-axis.ts';
+import { maxGapMs } from './view-history.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;

@@ -1,5 +1,5 @@
 /** The span of time that the timeline shows, the times on its axis, and where data is missing. */
-import { maxGapMs, type Period } from './view-history.js';
+import { maxGapMs, type Period } from './view-history.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;

@@ -1,10 +1,10 @@
 import type { Finding, TimelineEvent } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../test/support/findings.js';
-import { type DatedIncident, withPresentFindings } from './logged-incidents.js';
-import { viewOfSnapshot } from './network-view.js';
-import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
-import { timelineEntries } from './timeline-entries.js';
+import { findingOf } from '../../../test/support/findings.ts';
+import { type DatedIncident, withPresentFindings } from './logged-incidents.ts';
+import { viewOfSnapshot } from './network-view.ts';
+import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
+import { timelineEntries } from './timeline-entries.ts';
 
 const minute = 60_000;
 

@@ -3,9 +3,9 @@
  * events. Incidents of one cause, or events of one type, are one entry if they follow each other closely.
  */
 import { describeFinding, printable, type TimelineEvent, titleOf } from '@starling/contract';
-import { formatCount } from './format.js';
-import type { DatedIncident } from './logged-incidents.js';
-import { type DatedEvent, eventSeverity, type Severity, severityRank } from './timeline.js';
+import { formatCount } from './format.ts';
+import type { DatedIncident } from './logged-incidents.ts';
+import { type DatedEvent, eventSeverity, type Severity, severityRank } from './timeline.ts';
 
 /** One event, or one incident. */
 export interface EntryItem {

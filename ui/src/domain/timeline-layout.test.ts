@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { TimelineEntry } from './timeline-entries.js';
-import { layOutTimeline, maxLanes } from './timeline-layout.js';
+import type { TimelineEntry } from './timeline-entries.ts';
+import { layOutTimeline, maxLanes } from './timeline-layout.ts';
 
 const entry = (key: string, fromMs: number, untilMs: number | null, change: Partial<TimelineEntry> = {}) => ({
   ...{ key, severity: 'warning' as const, text: key, fromMs, untilMs, isProblem: true, isRoutine: false, items: [] },

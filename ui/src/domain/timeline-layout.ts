@@ -1,6 +1,6 @@
 /** Where the timeline draws its entries: problems as bars in lanes, all others as marks. */
-import { severityRank } from './timeline.js';
-import type { TimelineEntry } from './timeline-entries.js';
+import { severityRank } from './timeline.ts';
+import type { TimelineEntry } from './timeline-entries.ts';
 
 export interface Bar {
   readonly entry: TimelineEntry;

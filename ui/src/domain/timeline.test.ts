@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { emptyTimeline, maxEvents, withEvents, withSnapshotEvents } from './timeline.js';
+import { emptyTimeline, maxEvents, withEvents, withSnapshotEvents } from './timeline.ts';
 
 const asOf = { node: '', name: '', time: '2026-11-24T12:00:10.000Z' };
 const event = (second: number): TimelineEvent => ({

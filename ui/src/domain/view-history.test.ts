@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { viewOfSnapshot } from './network-view.js';
-import { maxAgeMs, maxGapMs, maxKeptNodes, maxRequested, maxViews, ViewHistory } from './view-history.js';
-import { nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { viewOfSnapshot } from './network-view.ts';
+import { maxAgeMs, maxGapMs, maxKeptNodes, maxRequested, maxViews, ViewHistory } from './view-history.ts';
+import { nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const viewAt = (atMs: number, size = 1) =>
   viewOfSnapshot(snapshotOf(Array.from({ length: size }, (_, i) => nodeOf(i))), atMs);

@@ -2,7 +2,7 @@
  * Past views of the network, for looking back on the timeline: the last ones that the page has received, and a few that it
  * requested for earlier moments. Consecutive views share the nodes that did not change.
  */
-import type { NetworkView } from './network-view.js';
+import type { NetworkView } from './network-view.ts';
 
 /** Limits the memory: the sum of the node counts of all views. */
 export const maxKeptNodes = 30_000;

@@ -1,6 +1,6 @@
 /** The three values that compare machines at a glance. */
 import { type Finding, isProgram, isReplica } from '@starling/contract';
-import type { KnownNode } from './network-view.js';
+import type { KnownNode } from './network-view.ts';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */
 export const maxOverviewNodes = 32;

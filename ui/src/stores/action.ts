@@ -1,6 +1,6 @@
 /** Runs what a button does: once at a time, once for a double click, and with the failure kept for the form to show. */
 import { computed, type ComputedRef, type Ref, ref, shallowRef } from 'vue';
-import type { GatewayApiError } from '../api/rest.js';
+import type { GatewayApiError } from '../api/rest.ts';
 
 export interface Action {
   readonly isRunning: Readonly<Ref<boolean>>;

@@ -1,11 +1,11 @@
 /** All values of all nodes of a small network. The stream has only the main metrics. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchNodes } from '../api/rest.js';
-import { type Measured, readingsOf } from '../domain/network-view.js';
-import { maxOverviewNodes } from '../domain/vitals.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchNodes } from '../api/rest.ts';
+import { type Measured, readingsOf } from '../domain/network-view.ts';
+import { maxOverviewNodes } from '../domain/vitals.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 type ByNode = ReadonlyMap<string, Measured>;
 

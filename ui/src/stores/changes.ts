@@ -1,11 +1,11 @@
 /** The changes of all machines in the last week, or in the longer time that a chart shows, newest first. */
 import { computed, type ComputedRef } from 'vue';
 import { type Change, dayMs } from '@starling/contract';
-import { fetchRecentChanges } from '../api/rest.js';
-import { pageTimeMs } from './clock.js';
-import type { HistoryWindow } from './machine-history.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchRecentChanges } from '../api/rest.ts';
+import { pageTimeMs } from './clock.ts';
+import type { HistoryWindow } from './machine-history.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export function sinceOf(shown?: HistoryWindow): string {
   const { spanMs = 0, endMs = null } = shown ?? {};

@@ -1,9 +1,9 @@
 /** The time that the charts of a page show. The address of the page holds it, so that a link shows the same time. */
 import { computed, type ComputedRef } from 'vue';
-import { type ChartRange, chartRanges } from '../domain/series.js';
-import type { HistoryWindow } from './machine-history.js';
-import { usePage } from './page.js';
-import { steadyComputed } from './steady.js';
+import { type ChartRange, chartRanges } from '../domain/series.ts';
+import type { HistoryWindow } from './machine-history.ts';
+import { usePage } from './page.ts';
+import { steadyComputed } from './steady.ts';
 
 export interface ChartWindow {
   readonly range: ComputedRef<ChartRange>;

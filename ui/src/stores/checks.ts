@@ -1,10 +1,10 @@
 /** The checks of the network, including the built-in checks of Kubernetes. */
 import type { ChecksResponse, Finding } from '@starling/contract';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { fetchChecks } from '../api/rest.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchChecks } from '../api/rest.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 const intervalMs = 5_000;
 

@@ -1,7 +1,7 @@
 /** The proof of the chosen member, for the parts of the page that draw this member: the graph, the values and the charts. */
 import { defineStore } from 'pinia';
 import { shallowRef } from 'vue';
-import type { Proof } from './proof.js';
+import type { Proof } from './proof.ts';
 
 export const useChosenProof = defineStore('proof', () => {
   const chosen = shallowRef<Proof | null>(null);

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { pageTimeMs } from './clock.js';
+import { pageTimeMs } from './clock.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

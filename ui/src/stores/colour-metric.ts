@@ -1,12 +1,12 @@
 /** The metric that colours the nodes, and its value on each of them. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchMetric } from '../api/rest.js';
-import { valueRangeOf, type ValueRange } from '../domain/colour-scale.js';
-import { isRatio } from '../domain/format.js';
-import { chooseMetric, metricsOf, type ShownMetric } from '../domain/metric-choice.js';
-import { readingsOf, type Measured, type NetworkView } from '../domain/network-view.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchMetric } from '../api/rest.ts';
+import { valueRangeOf, type ValueRange } from '../domain/colour-scale.ts';
+import { isRatio } from '../domain/format.ts';
+import { chooseMetric, metricsOf, type ShownMetric } from '../domain/metric-choice.ts';
+import { readingsOf, type Measured, type NetworkView } from '../domain/network-view.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export interface ColourMetric {
   readonly metrics: ComputedRef<readonly ShownMetric[]>;

@@ -1,9 +1,9 @@
 /** The repeated requests that fail while the page still has an earlier answer. The page must not call such an answer live. */
 import { defineStore } from 'pinia';
 import { onScopeDispose, shallowReactive } from 'vue';
-import { GatewayApiError } from '../api/rest.js';
-import type { FailedRequest } from '../domain/failed-requests.js';
-import { pageTimeMs } from './clock.js';
+import { GatewayApiError } from '../api/rest.ts';
+import type { FailedRequest } from '../domain/failed-requests.ts';
+import { pageTimeMs } from './clock.ts';
 
 export const useFailedRequests = defineStore('failed-requests', () => ({
   bySender: shallowReactive(new Map<object, FailedRequest>()),

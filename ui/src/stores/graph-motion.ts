@@ -1,8 +1,8 @@
 /** The two motions of the graph: a trace is played, and machines glide to a new layout. Both obey "reduced motion". */
 import { computed, type ComputedRef, type Ref, ref, shallowRef, watch } from 'vue';
 import { useIntervalFn, useMediaQuery } from '@vueuse/core';
-import { blendLayouts, type GraphLayout } from '../domain/graph-layout.js';
-import { slowdownOf, totalSeconds, type Trace } from '../domain/spread.js';
+import { blendLayouts, type GraphLayout } from '../domain/graph-layout.ts';
+import { slowdownOf, totalSeconds, type Trace } from '../domain/spread.ts';
 
 /** A browser without a graphics card pays for each frame. */
 const frameMs = 100;

@@ -1,11 +1,11 @@
 /** The graph of what needs what. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchGraph } from '../api/rest.js';
+import { fetchGraph } from '../api/rest.ts';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
-import { maxOverviewNodes } from '../domain/vitals.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { maxOverviewNodes } from '../domain/vitals.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export const emptyGraph: Graph = { subjects: [], edges: [] };
 

@@ -2,13 +2,13 @@
 import { computed, type ComputedRef, type Ref } from 'vue';
 import { compileValidator, type Finding, schemas } from '@starling/contract';
 import { refDebounced, refThrottled } from '@vueuse/core';
-import { fetchEvents, fetchIncidents, isNotFound } from '../api/rest.js';
-import { type DatedIncident, datedIncidents, withPresentFindings } from '../domain/logged-incidents.js';
-import type { NetworkView } from '../domain/network-view.js';
-import { type DatedEvent, maxEvents, type Timeline, withEvents } from '../domain/timeline.js';
-import { pageTimeMs } from './clock.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchEvents, fetchIncidents, isNotFound } from '../api/rest.ts';
+import { type DatedIncident, datedIncidents, withPresentFindings } from '../domain/logged-incidents.ts';
+import type { NetworkView } from '../domain/network-view.ts';
+import { type DatedEvent, maxEvents, type Timeline, withEvents } from '../domain/timeline.ts';
+import { pageTimeMs } from './clock.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export interface ShownIncidents {
   /** Oldest first. Without a log, these are only the present findings. */

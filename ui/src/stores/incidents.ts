@@ -1,11 +1,11 @@
 /** The incidents of the node whose view is shown. */
 import { apiRoutes, compileValidator, type IncidentsResponse, type WholeIncidentsResponse } from '@starling/contract';
-import { fetchWholeIncidents, GatewayApiError } from '../api/rest.js';
-import { pageTimeOf } from '../domain/timeline.js';
-import { pageTimeMs } from './clock.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchWholeIncidents, GatewayApiError } from '../api/rest.ts';
+import { pageTimeOf } from '../domain/timeline.ts';
+import { pageTimeMs } from './clock.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 /** An answer with a function that converts its times to the page clock. */
 export type Dated<Answer> = Answer & { readonly pageMsOf: (time: string) => number };

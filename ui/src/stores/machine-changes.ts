@@ -1,11 +1,11 @@
 /** The journal of one machine, with the marks of the whole network. */
 import { printable } from '@starling/contract';
-import { fetchChanges } from '../api/rest.js';
-import type { PlotTick } from '../domain/chart-content.js';
-import { pageTimeOf } from '../domain/timeline.js';
-import { pageTimeMs } from './clock.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchChanges } from '../api/rest.ts';
+import type { PlotTick } from '../domain/chart-content.ts';
+import { pageTimeOf } from '../domain/timeline.ts';
+import { pageTimeMs } from './clock.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 /** The answer lists the changes oldest first, on the page clock. A journal is short, so all of it is requested. */
 export function useMachineChanges(nodeId: string): Poll<readonly PlotTick[]> {

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { idOf, nodeOf, snapshotOf } from '../domain/sample-network.fixture.js';
-import { useMachineHistory } from './machine-history.js';
-import { NetworkRig } from './network-rig.fixture.js';
+import { idOf, nodeOf, snapshotOf } from '../domain/sample-network.fixture.ts';
+import { useMachineHistory } from './machine-history.ts';
+import { NetworkRig } from './network-rig.fixture.ts';
 
 const snapshot = snapshotOf([nodeOf(0)]);
 const addressOf = (metric: string) => `/v1/nodes/${idOf(0)}/history?metric=${metric}&from=900s&to=0s`;

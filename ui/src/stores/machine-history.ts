@@ -1,12 +1,12 @@
 /** The past values of one machine, and the median of the others for some of its metrics. */
 import type { HistoryResponse, MetricInfo } from '@starling/contract';
-import { fetchHistory, isNotFound } from '../api/rest.js';
-import { chartRanges, medianOfOthers, type Series, seriesOf, withoutPauses } from '../domain/series.js';
-import { maxAgeMs, type Period } from '../domain/view-history.js';
-import { pageTimeMs } from './clock.js';
-import { type Network, useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchHistory, isNotFound } from '../api/rest.ts';
+import { chartRanges, medianOfOthers, type Series, seriesOf, withoutPauses } from '../domain/series.ts';
+import { maxAgeMs, type Period } from '../domain/view-history.ts';
+import { pageTimeMs } from './clock.ts';
+import { type Network, useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 /** `endMs`: null for now. */
 export interface HistoryWindow {

@@ -1,13 +1,13 @@
 /** The ports and the trends of all machines of a small network, for the rows of the table. */
 import { computed, type ComputedRef } from 'vue';
 import type { ExpectationInfo } from '@starling/contract';
-import { fetchExpectations } from '../api/expectations.js';
-import { fetchHistory, isNotFound } from '../api/rest.js';
-import { type Trend, trendOf } from '../domain/machine-summary.js';
-import { maxOverviewNodes, type VitalName } from '../domain/vitals.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchExpectations } from '../api/expectations.ts';
+import { fetchHistory, isNotFound } from '../api/rest.ts';
+import { type Trend, trendOf } from '../domain/machine-summary.ts';
+import { maxOverviewNodes, type VitalName } from '../domain/vitals.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export interface MachineSummaries {
   /** By node id. */

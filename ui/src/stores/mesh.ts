@@ -1,10 +1,10 @@
 /** The mesh of the network. The gateway is asked for connections only while a graph shows them. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchConnections, fetchLinks } from '../api/rest.js';
-import { type Mesh, meshOf } from '../domain/mesh.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchConnections, fetchLinks } from '../api/rest.ts';
+import { type Mesh, meshOf } from '../domain/mesh.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export interface ShownMesh {
   readonly mesh: ComputedRef<Mesh | null>;

@@ -3,7 +3,7 @@ import type { GatewayStatus } from '@starling/contract';
 import { createPinia } from 'pinia';
 import { createRenderer, defineComponent, h } from 'vue';
 import { vi } from 'vitest';
-import { provideNetwork, type Network } from './network.js';
+import { provideNetwork, type Network } from './network.ts';
 
 export class FakeWebSocket {
   onopen: (() => void) | null = null;

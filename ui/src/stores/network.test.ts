@@ -1,12 +1,12 @@
 import { headlineOf, schemas } from '@starling/contract';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { findingOf } from '../../../test/support/findings.js';
-import type { ShownNode } from '../domain/network-view.js';
-import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../domain/sample-network.fixture.js';
-import { pageTimeMs } from './clock.js';
-import { gatewayWithTargets, NetworkRig } from './network-rig.fixture.js';
-import { usePage } from './page.js';
-import { debounceMs } from './request.js';
+import { findingOf } from '../../../test/support/findings.ts';
+import type { ShownNode } from '../domain/network-view.ts';
+import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../domain/sample-network.fixture.ts';
+import { pageTimeMs } from './clock.ts';
+import { gatewayWithTargets, NetworkRig } from './network-rig.fixture.ts';
+import { usePage } from './page.ts';
+import { debounceMs } from './request.ts';
 
 let rig: NetworkRig;
 

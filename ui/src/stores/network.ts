@@ -19,12 +19,12 @@ import { type Finding, findingsOwnedBy, groupByEach, nounOfMembers, sortFindings
 import { findingsOf } from '@starling/monitor/status-findings';
 import { withOtherSides } from '@starling/monitor/members/links/other-sides';
 import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
-import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.js';
-import { openStream, type Stream } from '../api/stream.js';
-import { attentionOf, type AttentionItem } from '../domain/attention.js';
-import { connectionStatus, type ConnectionStatus, type StreamState } from '../domain/connection-status.js';
-import { describeFailures } from '../domain/failed-requests.js';
-import { formatSpan } from '../domain/format.js';
+import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.ts';
+import { openStream, type Stream } from '../api/stream.ts';
+import { attentionOf, type AttentionItem } from '../domain/attention.ts';
+import { connectionStatus, type ConnectionStatus, type StreamState } from '../domain/connection-status.ts';
+import { describeFailures } from '../domain/failed-requests.ts';
+import { formatSpan } from '../domain/format.ts';
 import {
   ageSeconds,
   cutOffSinceMs,
@@ -34,22 +34,22 @@ import {
   viewWithChanges,
   type NetworkView,
   type ShownNode,
-} from '../domain/network-view.js';
-import type { DatedIncident } from '../domain/logged-incidents.js';
-import { usefulLabels } from '../domain/node-groups.js';
-import { matcher } from '../domain/node-rows.js';
-import { stateText } from '../domain/node-state.js';
-import { listTargets, type TargetOption } from '../domain/targets.js';
-import { emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.js';
-import { repeatsIncident, timelineEntries, type TimelineEntry } from '../domain/timeline-entries.js';
-import { ViewHistory } from '../domain/view-history.js';
-import { pageTimeMs, useClock } from './clock.js';
-import { useColourMetric, type ColourMetric } from './colour-metric.js';
-import { useFailedRequests } from './failed-requests.js';
-import { useEvents, useIncidentLog } from './incident-log.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
-import { useRequest } from './request.js';
+} from '../domain/network-view.ts';
+import type { DatedIncident } from '../domain/logged-incidents.ts';
+import { usefulLabels } from '../domain/node-groups.ts';
+import { matcher } from '../domain/node-rows.ts';
+import { stateText } from '../domain/node-state.ts';
+import { listTargets, type TargetOption } from '../domain/targets.ts';
+import { emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.ts';
+import { repeatsIncident, timelineEntries, type TimelineEntry } from '../domain/timeline-entries.ts';
+import { ViewHistory } from '../domain/view-history.ts';
+import { pageTimeMs, useClock } from './clock.ts';
+import { useColourMetric, type ColourMetric } from './colour-metric.ts';
+import { useFailedRequests } from './failed-requests.ts';
+import { useEvents, useIncidentLog } from './incident-log.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
+import { useRequest } from './request.ts';
 
 export interface Network extends ColourMetric {
   /**

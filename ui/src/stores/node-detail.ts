@@ -1,12 +1,12 @@
 /** Everything about the selected node, requested whenever the stream shows a new record of it. */
 import { computed, shallowRef, watch, type ComputedRef, type Ref } from 'vue';
 import type { NodeDetail } from '@starling/contract';
-import { fetchNode, isNotFound } from '../api/rest.js';
-import { readingsOf, type KnownNode, type NetworkView } from '../domain/network-view.js';
-import { pageTimeMs } from './clock.js';
-import { useRequestOutcomes } from './failed-requests.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
+import { fetchNode, isNotFound } from '../api/rest.ts';
+import { readingsOf, type KnownNode, type NetworkView } from '../domain/network-view.ts';
+import { pageTimeMs } from './clock.ts';
+import { useRequestOutcomes } from './failed-requests.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
 
 export interface DetailedNode extends KnownNode {
   readonly node: NodeDetail;

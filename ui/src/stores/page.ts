@@ -2,11 +2,11 @@
 import { defineStore } from 'pinia';
 import { computed, ref, watch } from 'vue';
 import { useDebounceFn, useMediaQuery, useEventListener } from '@vueuse/core';
-import type { ColourScheme } from '../domain/colour-scale.js';
-import type { SortColumn } from '../domain/node-rows.js';
-import { parseQuery, formatQuery, wholeSeconds, type PageName, type PageState } from '../domain/page-url.js';
-import type { ChartAddress } from '../domain/series-question.js';
-import { vitalNames } from '../domain/vitals.js';
+import type { ColourScheme } from '../domain/colour-scale.ts';
+import type { SortColumn } from '../domain/node-rows.ts';
+import { parseQuery, formatQuery, wholeSeconds, type PageName, type PageState } from '../domain/page-url.ts';
+import type { ChartAddress } from '../domain/series-question.ts';
+import { vitalNames } from '../domain/vitals.ts';
 
 export type Theme = 'auto' | ColourScheme;
 

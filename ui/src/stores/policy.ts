@@ -10,9 +10,9 @@ import {
   type PolicyResponse,
   type Session,
 } from '@starling/contract';
-import { fetchSession, type GatewayApiError, isNotFound, request, urlOf } from '../api/rest.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchSession, type GatewayApiError, isNotFound, request, urlOf } from '../api/rest.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 /** A node reads a changed policy file within seconds, so the first requests after an edit come sooner. */
 const firstIntervalMs = 2_000;

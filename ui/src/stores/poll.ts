@@ -1,6 +1,6 @@
 import { onScopeDispose, shallowRef, watch, type ShallowRef } from 'vue';
-import { useRequestOutcomes } from './failed-requests.js';
-import { usePage } from './page.js';
+import { useRequestOutcomes } from './failed-requests.ts';
+import { usePage } from './page.ts';
 
 export interface PollOptions<Answer> {
   /** Names what is wanted: a change starts a request at once. Null: nothing. */

@@ -1,18 +1,18 @@
 import { type MetricInfo, paths } from '@starling/contract';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { encodeDescriptor, encodeSample, kinds } from '../../../services/gossip/src/format/index.js';
+import { encodeDescriptor, encodeSample, kinds } from '../../../services/gossip/src/format/index.ts';
 import {
   type CheckFixture,
   cluster,
   createCheckInput,
   makeAuthority,
   nowMs,
-} from '../../../services/verification/src/authority.fixture.js';
-import type { ShownNode } from '../domain/network-view.js';
-import { changesOf, snapshotOf } from '../domain/sample-network.fixture.js';
-import { NetworkRig } from './network-rig.fixture.js';
-import { usePage } from './page.js';
-import { type Proof, useProof } from './proof.js';
+} from '../../../services/verification/src/authority.fixture.ts';
+import type { ShownNode } from '../domain/network-view.ts';
+import { changesOf, snapshotOf } from '../domain/sample-network.fixture.ts';
+import { NetworkRig } from './network-rig.fixture.ts';
+import { usePage } from './page.ts';
+import { type Proof, useProof } from './proof.ts';
 
 const cpu = 'system.cpu.utilization';
 let fixture: CheckFixture;

@@ -8,14 +8,14 @@
 import { computed, type ComputedRef, onScopeDispose, shallowReactive, shallowRef, watch } from 'vue';
 import type { MetricInfo, TrustResponse } from '@starling/contract';
 import type { AlteredValue, Curve, CurveVerdict, Verification } from '@starling/verification';
-import { fetchRecord, fetchTrust, GatewayApiError } from '../api/rest.js';
-import type { Evidence, MemberProof, SentDescription, SentValues, SignedValues } from '../domain/member-proof.js';
-import { marksOfLabel } from '../domain/proof-text.js';
-import { useChosenProof } from './chosen-proof.js';
-import { pageTimeMs } from './clock.js';
-import { useNetwork } from './network.js';
-import { type DetailedNode, type NodeDetails, useNodeDetail } from './node-detail.js';
-import { usePage } from './page.js';
+import { fetchRecord, fetchTrust, GatewayApiError } from '../api/rest.ts';
+import type { Evidence, MemberProof, SentDescription, SentValues, SignedValues } from '../domain/member-proof.ts';
+import { marksOfLabel } from '../domain/proof-text.ts';
+import { useChosenProof } from './chosen-proof.ts';
+import { pageTimeMs } from './clock.ts';
+import { useNetwork } from './network.ts';
+import { type DetailedNode, type NodeDetails, useNodeDetail } from './node-detail.ts';
+import { usePage } from './page.ts';
 
 export type Verdict = Verification['verdict'] | 'checking';
 
@@ -95,7 +95,7 @@ export function useProof(nodeId: string, mayStart: () => boolean = () => true): 
   });
 
   async function check(own: number): Promise<Omit<Result, 'checkedMs'>> {
-    const { MemberProof: LoadedProof } = await import('../domain/member-proof.js');
+    const { MemberProof: LoadedProof } = await import('../domain/member-proof.ts');
     checkedRecord = record.value;
     const values = sentValues();
     const texts = descriptions();

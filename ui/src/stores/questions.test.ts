@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { ref } from 'vue';
-import { NetworkRig } from './network-rig.fixture.js';
-import { useQuestions } from './questions.js';
+import { NetworkRig } from './network-rig.fixture.ts';
+import { useQuestions } from './questions.ts';
 
 let rig: NetworkRig;
 afterEach(() => rig.leave());

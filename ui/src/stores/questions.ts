@@ -5,10 +5,10 @@
 import { defineStore } from 'pinia';
 import { onScopeDispose, shallowRef, watch } from 'vue';
 import { useEventListener } from '@vueuse/core';
-import { pageTimeMs } from './clock.js';
-import { useRequestOutcomes } from './failed-requests.js';
-import { usePage } from './page.js';
-import type { Poll } from './poll.js';
+import { pageTimeMs } from './clock.ts';
+import { useRequestOutcomes } from './failed-requests.ts';
+import { usePage } from './page.ts';
+import type { Poll } from './poll.ts';
 
 const quota = { burst: 24, perSecond: 3 } as const;
 const retryMs = 5_000;

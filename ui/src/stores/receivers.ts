@@ -1,12 +1,12 @@
 /** The receivers of all senders, from the metrics that each sender publishes about them. */
 import { computed, type ComputedRef } from 'vue';
 import { isHeartbeatSink } from '@starling/contract';
-import { fetchMetric, isNotFound } from '../api/rest.js';
-import { nameOf } from '../domain/network-view.js';
-import { type ReceiverSummary, type SenderReceiver, summarizeReceivers } from '../domain/receivers.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchMetric, isNotFound } from '../api/rest.ts';
+import { nameOf } from '../domain/network-view.ts';
+import { type ReceiverSummary, type SenderReceiver, summarizeReceivers } from '../domain/receivers.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 const failingMetric = 'starling.notifications.failing';
 const checksumMetric = 'starling.notifications.checksum';

@@ -7,11 +7,11 @@ import {
   type IncidentReportResponse,
 } from '@starling/contract';
 import { ref } from 'vue';
-import { fetchIncident, fetchIncidentReport, GatewayApiError, isNotFound } from '../api/rest.js';
-import { type Dated, dated } from './incidents.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchIncident, fetchIncidentReport, GatewayApiError, isNotFound } from '../api/rest.ts';
+import { type Dated, dated } from './incidents.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 export interface ShownReport extends Dated<IncidentReportResponse> {
   /** The entries of the incident log, which the buttons and the charts of a machine need. */

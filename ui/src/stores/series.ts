@@ -1,14 +1,14 @@
 /** The series that the machines keep, and the list of their metrics. */
 import type { SeriesListResponse, SeriesResponse } from '@starling/contract';
-import { GatewayApiError } from '../api/rest.js';
-import { awaitsMachines, fetchSeries, fetchSeriesList } from '../api/series.js';
-import { type DatedSeries, datedSeries } from '../domain/series-plot.js';
-import type { SeriesQuestion } from '../domain/series-question.js';
-import { pageTimeMs } from './clock.js';
-import { agesOf, type HistoryWindow } from './machine-history.js';
-import { usePage } from './page.js';
-import type { Poll } from './poll.js';
-import { useQuestions } from './questions.js';
+import { GatewayApiError } from '../api/rest.ts';
+import { awaitsMachines, fetchSeries, fetchSeriesList } from '../api/series.ts';
+import { type DatedSeries, datedSeries } from '../domain/series-plot.ts';
+import type { SeriesQuestion } from '../domain/series-question.ts';
+import { pageTimeMs } from './clock.ts';
+import { agesOf, type HistoryWindow } from './machine-history.ts';
+import { usePage } from './page.ts';
+import type { Poll } from './poll.ts';
+import { useQuestions } from './questions.ts';
 
 export interface SeriesOptions {
   readonly questions: () => readonly SeriesQuestion[];

@@ -1,10 +1,10 @@
 /** The changes and the series that the node has selected for one service. */
 import type { ServicePast } from '@starling/contract';
-import { fetchServicePast } from '../api/rest.js';
-import { sinceOf } from './changes.js';
-import type { HistoryWindow } from './machine-history.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchServicePast } from '../api/rest.ts';
+import { sinceOf } from './changes.ts';
+import type { HistoryWindow } from './machine-history.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 export function useServicePast(subject: () => string | null, shown: () => HistoryWindow): Poll<ServicePast> {
   const page = usePage();

@@ -1,14 +1,14 @@
 /** The node's list of everything that runs in the network. */
 import { computed, type ComputedRef } from 'vue';
 import type { apiRoutes, ServicesResponse } from '@starling/contract';
-import { isNotFound, request, urlOf } from '../api/rest.js';
-import { type ServiceRow, serviceRowOf } from '../domain/service-rows.js';
-import { pageTimeOf } from '../domain/timeline.js';
-import { maxOverviewNodes } from '../domain/vitals.js';
-import { pageTimeMs } from './clock.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { isNotFound, request, urlOf } from '../api/rest.ts';
+import { type ServiceRow, serviceRowOf } from '../domain/service-rows.ts';
+import { pageTimeOf } from '../domain/timeline.ts';
+import { maxOverviewNodes } from '../domain/vitals.ts';
+import { pageTimeMs } from './clock.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export interface Services {
   /** Empty for the past. */

@@ -1,10 +1,10 @@
 /** The silences of the network. A change by this page shows at once in each list. */
 import type { SilencesResponse } from '@starling/contract';
 import { type Ref, ref } from 'vue';
-import { addSilence, cancelSilence, fetchSilences, type GatewayApiError } from '../api/rest.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { addSilence, cancelSilence, fetchSilences, type GatewayApiError } from '../api/rest.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 const intervalMs = 15_000;
 const changeCount = ref(0);

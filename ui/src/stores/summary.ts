@@ -1,10 +1,10 @@
 /** What happened in the span of time that the user has chosen. */
 import { computed, type ComputedRef } from 'vue';
 import { apiRoutes, compileValidator, readSpan, type SummaryResponse } from '@starling/contract';
-import { GatewayApiError, request, urlOf } from '../api/rest.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { GatewayApiError, request, urlOf } from '../api/rest.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 /** A summary makes the node read the history of every node. */
 const intervalMs = 60_000;

@@ -2,15 +2,15 @@
 import { computed, type ComputedRef, type Ref, shallowRef, watch } from 'vue';
 import { useIdle } from '@vueuse/core';
 import { isProgram } from '@starling/contract';
-import { fetchTrace } from '../api/rest.js';
-import { formatSpan } from '../domain/format.js';
-import { countOthers, describeTrace, type Trace } from '../domain/spread.js';
-import { nameOf } from '../domain/network-view.js';
-import { isDown } from '../domain/node-state.js';
-import { pageTimeMs } from './clock.js';
-import { useNetwork } from './network.js';
-import { usePage } from './page.js';
-import { usePoll } from './poll.js';
+import { fetchTrace } from '../api/rest.ts';
+import { formatSpan } from '../domain/format.ts';
+import { countOthers, describeTrace, type Trace } from '../domain/spread.ts';
+import { nameOf } from '../domain/network-view.ts';
+import { isDown } from '../domain/node-state.ts';
+import { pageTimeMs } from './clock.ts';
+import { useNetwork } from './network.ts';
+import { usePage } from './page.ts';
+import { usePoll } from './poll.ts';
 
 export interface ShownTrace {
   readonly trace: Readonly<Ref<Trace | null>>;

@@ -1,8 +1,8 @@
 /** The workloads of the Kubernetes cluster in which the shown node runs. */
 import type { PodsResponse, WorkloadsResponse } from '@starling/contract';
-import { fetchPods, fetchWorkloads } from '../api/rest.js';
-import { usePage } from './page.js';
-import { type Poll, usePoll } from './poll.js';
+import { fetchPods, fetchWorkloads } from '../api/rest.ts';
+import { usePage } from './page.ts';
+import { type Poll, usePoll } from './poll.ts';
 
 const intervalsMs: Readonly<Record<WorkloadsResponse['state'], number>> = {
   waiting: 2_000,

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openAuthority } from './authority.js';
+import { openAuthority } from './authority.ts';
 import * as x509 from '@peculiar/x509';
 
 const cluster = 'birds';

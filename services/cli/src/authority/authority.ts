@@ -6,10 +6,10 @@ import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { issueRoot, keyAlgorithm, loadX509, makeKeyPair, makeLeaf, type Root } from '@starling/network/issuance';
-import { writeFileAtomically } from '../files.js';
-import { pemOfKey } from '../hosts/keys.js';
-import { commandName } from '../installation.js';
-import { CommandError } from '../usage.js';
+import { writeFileAtomically } from '../files.ts';
+import { pemOfKey } from '../hosts/keys.ts';
+import { commandName } from '../installation.ts';
+import { CommandError } from '../usage.ts';
 
 export interface CertificateAuthority {
   /** Makes a key and a certificate for one URI. Returns the directory of tls.crt and tls.key. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { defaultSampleInterval, describeOverload } from './capacity.js';
+import { defaultSampleInterval, describeOverload } from './capacity.ts';
 
 const computer = (cores: number, gibibytes = 16) => ({ cores, memoryBytes: gibibytes * 2 ** 30 });
 

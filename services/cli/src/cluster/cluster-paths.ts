@@ -1,6 +1,6 @@
 /** The files of a local cluster: in the checkout, where Git ignores them, or else in the current folder. */
 import { join } from 'node:path';
-import { isCheckout, packageRoot } from '../installation.js';
+import { isCheckout, packageRoot } from '../installation.ts';
 
 export type ClusterPaths = ReturnType<typeof clusterPaths>;
 

@@ -4,8 +4,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { isLinux } from '../../../../test/support/linux-only.js';
-import { sendControlRequest, isClusterRunning, serveControl } from './control.js';
+import { isLinux } from '../../../../test/support/linux-only.ts';
+import { sendControlRequest, isClusterRunning, serveControl } from './control.ts';
 
 const request = { command: 'where', node: null };
 let folder: string;

@@ -5,8 +5,8 @@
 import { chmodSync, closeSync, openSync, rmSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { basename, dirname } from 'node:path';
-import { commandName } from '../installation.js';
-import { CommandError } from '../usage.js';
+import { commandName } from '../installation.ts';
+import { CommandError } from '../usage.ts';
 
 export interface ControlRequest {
   readonly command: string;

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { clusterPaths } from './cluster-paths.js';
-import { freePorts } from './free-ports.js';
+import { clusterPaths } from './cluster-paths.ts';
+import { freePorts } from './free-ports.ts';
 
 it('a service of the shop fails with a line in its log, hangs, and answers again', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-shop-'));

@@ -5,9 +5,9 @@
  */
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CommandError } from '../usage.js';
-import { freePorts, portErrorCode } from './free-ports.js';
-import type { ServiceProcess } from './service-process.js';
+import { CommandError } from '../usage.ts';
+import { freePorts, portErrorCode } from './free-ports.ts';
+import type { ServiceProcess } from './service-process.ts';
 
 export interface ShopService {
   readonly name: string;

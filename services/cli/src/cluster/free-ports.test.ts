@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { freePorts, portErrorCode } from './free-ports.js';
+import { freePorts, portErrorCode } from './free-ports.ts';
 
 /** Returns the first port that the system gives to outgoing connections. macOS has no such file, and begins at 49152. */
 function firstOutgoingPort(): number {

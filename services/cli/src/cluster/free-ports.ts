@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
-import { CommandError } from '../usage.js';
+import { CommandError } from '../usage.ts';
 
 /** Below the range that Linux uses for outgoing connections. */
 const range = { first: 20_000, end: 32_000 } as const;

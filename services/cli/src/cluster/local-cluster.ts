@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, renameSync, realpathSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
-import { type CertificateAuthority, openAuthority } from '../authority/authority.js';
-import { commandName } from '../installation.js';
-import { fileEditor, serveEditor } from '../policy/editor.js';
-import { CommandError } from '../usage.js';
-import { countFirstNodes, isLargeCluster } from './capacity.js';
+import { type CertificateAuthority, openAuthority } from '../authority/authority.ts';
+import { commandName } from '../installation.ts';
+import { fileEditor, serveEditor } from '../policy/editor.ts';
+import { CommandError } from '../usage.ts';
+import { countFirstNodes, isLargeCluster } from './capacity.ts';
 import {
   environmentOf,
   planShop,
@@ -15,12 +15,12 @@ import {
   type ShopFault,
   type ShopService,
   waitUntilListening,
-} from './demo-shop.js';
-import { freePorts, portErrorCode } from './free-ports.js';
-import { faultOfShop } from './screens.js';
-import { ServiceProcess } from './service-process.js';
-import { waitForSpareCpu } from './spare-cpu.js';
-import type { ClusterPaths } from './cluster-paths.js';
+} from './demo-shop.ts';
+import { freePorts, portErrorCode } from './free-ports.ts';
+import { faultOfShop } from './screens.ts';
+import { ServiceProcess } from './service-process.ts';
+import { waitForSpareCpu } from './spare-cpu.ts';
+import type { ClusterPaths } from './cluster-paths.ts';
 
 export interface ClusterOptions {
   readonly nodes: number;

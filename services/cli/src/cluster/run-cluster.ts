@@ -8,15 +8,15 @@ import {
   type NodesResponse,
   printable,
 } from '@starling/contract';
-import { requestGateway } from '../gateway-client.js';
-import { commandExitCodes } from '../usage.js';
-import { type ClusterPaths, clusterPaths } from './cluster-paths.js';
-import { requireNoCluster, serveControl } from './control.js';
-import { type ClusterOptions, LocalCluster } from './local-cluster.js';
-import { executeCommand } from './run-control.js';
-import { describeInvitation, describeWelcome } from './screens.js';
-import { waitForSpareCpu } from './spare-cpu.js';
-import { openTerminalReceiver } from './terminal-receiver.js';
+import { requestGateway } from '../gateway-client.ts';
+import { commandExitCodes } from '../usage.ts';
+import { type ClusterPaths, clusterPaths } from './cluster-paths.ts';
+import { requireNoCluster, serveControl } from './control.ts';
+import { type ClusterOptions, LocalCluster } from './local-cluster.ts';
+import { executeCommand } from './run-control.ts';
+import { describeInvitation, describeWelcome } from './screens.ts';
+import { waitForSpareCpu } from './spare-cpu.ts';
+import { openTerminalReceiver } from './terminal-receiver.ts';
 
 export const maxInitialNodes = 100;
 /** The cluster stops if all its nodes end in this way, because no command can repair their settings. */

@@ -1,11 +1,11 @@
 /** The commands that change the running cluster, such as `starling demo kill node-7`. */
-import { CommandError, commandExitCodes } from '../usage.js';
-import { clusterPaths } from './cluster-paths.js';
-import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.js';
-import type { ShopFault } from './demo-shop.js';
-import type { LocalCluster } from './local-cluster.js';
-import { describeCommands } from './screens.js';
-import type { ServiceProcess } from './service-process.js';
+import { CommandError, commandExitCodes } from '../usage.ts';
+import { clusterPaths } from './cluster-paths.ts';
+import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.ts';
+import type { ShopFault } from './demo-shop.ts';
+import type { LocalCluster } from './local-cluster.ts';
+import { describeCommands } from './screens.ts';
+import type { ServiceProcess } from './service-process.ts';
 
 interface NodeCommand {
   /** States in which the command is possible. */

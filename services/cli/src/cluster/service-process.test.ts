@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { linuxSkipReason } from '../../../../test/support/linux-only.js';
-import { eventually } from '../../../../test/support/eventually.js';
-import type { LocalCluster } from './local-cluster.js';
-import { ServiceProcess } from './service-process.js';
-import { executeCommand } from './run-control.js';
+import { linuxSkipReason } from '../../../../test/support/linux-only.ts';
+import { eventually } from '../../../../test/support/eventually.ts';
+import type { LocalCluster } from './local-cluster.ts';
+import { ServiceProcess } from './service-process.ts';
+import { executeCommand } from './run-control.ts';
 
 let folder: string;
 let member: ServiceProcess;

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { CommandError } from '../usage.js';
-import { lowerPriority } from './low-priority.js';
+import { CommandError } from '../usage.ts';
+import { lowerPriority } from './low-priority.ts';
 
 /** A small young generation saves about a quarter of the memory of a node, at no measurable CPU cost (`npm run bench -- --only idle`). */
 const processFlags = ['--max-semi-space-size=4'];

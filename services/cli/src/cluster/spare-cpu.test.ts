@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { waitForSpareCpu } from './spare-cpu.js';
+import { waitForSpareCpu } from './spare-cpu.ts';
 
 /** Returns the wait in virtual time, on a computer that is busy until `busyMs`. */
 async function simulateWait(nodes: number, busyMs: number, signal = new AbortController().signal): Promise<number> {

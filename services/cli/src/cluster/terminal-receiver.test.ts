@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { openTerminalReceiver } from './terminal-receiver.js';
+import { openTerminalReceiver } from './terminal-receiver.ts';
 
 it('the terminal shows a message without its control characters, and nothing that was sent to another path', async () => {
   const shown: (readonly string[])[] = [];

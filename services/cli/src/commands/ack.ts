@@ -1,10 +1,10 @@
 /** `starling ack`: says that somebody works on an incident. */
 import { describeFinding, printable } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 export const ackCommand = defineCommand({
   name: 'ack',

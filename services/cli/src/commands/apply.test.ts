@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PolicyResponse } from '@starling/contract';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { freePorts } from '../cluster/free-ports.js';
-import { HostFolder } from '../hosts/host-folder.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { main } from '../main.js';
-import { policyFileError } from '../policy/applying.js';
-import { saveGateway } from '../saved-gateway.js';
+import { freePorts } from '../cluster/free-ports.ts';
+import { HostFolder } from '../hosts/host-folder.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { main } from '../main.ts';
+import { policyFileError } from '../policy/applying.ts';
+import { saveGateway } from '../saved-gateway.ts';
 
 // On a joined host, the command would find the node of that host.
 const it = test.skipIf(new HostFolder().has('node'));

@@ -1,11 +1,11 @@
 /** `starling apply`: validates a policy, signs it with the operator key, and waits until the nodes confirm it. */
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { isFileError } from '../files.js';
-import { applyFlags, applyPolicy, reportOffline } from '../policy/applying.js';
-import { readPolicyFile, readPolicyInput } from '../policy/policy-file.js';
-import { planFile } from '../policy/removed-items.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { isFileError } from '../files.ts';
+import { applyFlags, applyPolicy, reportOffline } from '../policy/applying.ts';
+import { readPolicyFile, readPolicyInput } from '../policy/policy-file.ts';
+import { planFile } from '../policy/removed-items.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 export const apply = defineCommand({
   name: 'apply',

@@ -10,14 +10,14 @@ import {
   printable,
   printableJson,
 } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags, requestIdFlag } from '../gateway-client.js';
-import { formatTable } from '../table.js';
-import { findTeam, teamFlags } from '../team-filter.js';
-import { jsonFlag, printResult, timeOf } from '../terminal.js';
-import { readSince } from '../time-flags.js';
-import { commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags, requestIdFlag } from '../gateway-client.ts';
+import { formatTable } from '../table.ts';
+import { findTeam, teamFlags } from '../team-filter.ts';
+import { jsonFlag, printResult, timeOf } from '../terminal.ts';
+import { readSince } from '../time-flags.ts';
+import { commandExitCodes, UsageError } from '../usage.ts';
 
 export const changesCommand = defineCommand({
   name: 'changes',

@@ -1,8 +1,8 @@
 /** `starling check add` and `starling check remove`: edit the policy, and apply it. */
 import { addCheck, removeCheck } from '@starling/monitor/policy';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { editFlags, editPolicy } from '../policy/editing.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { editFlags, editPolicy } from '../policy/editing.ts';
 
 const name = { help: 'the name of the check', required: true } as const;
 

@@ -1,6 +1,6 @@
 import type { CheckInfo, ChecksResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { checksCsv, formatChecks, formatUnwatched } from './checks.js';
+import { checksCsv, formatChecks, formatUnwatched } from './checks.ts';
 
 const totals = { availability: 0.999999, durationSeconds: 0.012, observedSeconds: 86_400 };
 const up = {

@@ -2,13 +2,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type CheckInfo, type ChecksResponse, csvCell, describePlace, listOf, printable } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { formatTable } from '../table.js';
-import { coloured, jsonFlag, printResult, timeOf } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { formatTable } from '../table.ts';
+import { coloured, jsonFlag, printResult, timeOf } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 const verdictOrder: readonly string[] = ['down', 'unknown', 'starting', 'unreliable', 'slow', 'partial', 'up'];
 const spans = ['day', 'month', 'year'] as const;

@@ -1,7 +1,7 @@
 /** `starling completion`: prints the script that completes commands and flags in a shell. */
-import { defineCommand } from '../command.js';
-import { completionScripts } from '../completion.js';
-import { commandExitCodes } from '../usage.js';
+import { defineCommand } from '../command.ts';
+import { completionScripts } from '../completion.ts';
+import { commandExitCodes } from '../usage.ts';
 
 export const completion = defineCommand({
   name: 'completion',

@@ -1,9 +1,9 @@
 /** `starling compose-editor`: the service of compose.yaml that signs the web UI's edits of the policy. */
-import { defineCommand } from '../command.js';
-import { composeOwners, editorFolders, editorSocketName } from '../compose/permissions.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { serveEditor, signingEditor } from '../policy/editor.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { defineCommand } from '../command.ts';
+import { composeOwners, editorFolders, editorSocketName } from '../compose/permissions.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { serveEditor, signingEditor } from '../policy/editor.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 export const composeEditor = defineCommand({
   name: 'compose-editor',

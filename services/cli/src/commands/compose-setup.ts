@@ -1,21 +1,21 @@
 /** `starling compose-setup`: the first step of compose.yaml, which prepares the volumes of the node and the web UI. */
 import { buffer } from 'node:stream/consumers';
 import { decodeForeignText } from '@starling/runtime';
-import { defineCommand } from '../command.js';
-import { readChoices } from '../compose/choices.js';
+import { defineCommand } from '../command.ts';
+import { readChoices } from '../compose/choices.ts';
 import {
   assignEditorFiles,
   assignFiles,
   composeOwners,
   composePageFolder,
   editorFolders,
-} from '../compose/permissions.js';
-import { setUpHost } from '../compose/setup.js';
-import { composeFolder } from '../hosts/container.js';
-import { HostFolder } from '../hosts/host-folder.js';
-import { parseInvitation } from '../hosts/invitation.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+} from '../compose/permissions.ts';
+import { setUpHost } from '../compose/setup.ts';
+import { composeFolder } from '../hosts/container.ts';
+import { HostFolder } from '../hosts/host-folder.ts';
+import { parseInvitation } from '../hosts/invitation.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 export const composeSetup = defineCommand({
   name: 'compose-setup',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paths } from '@starling/contract';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { main } from '../main.js';
+import { main } from '../main.ts';
 
 const token = 'a-token-of-16-characters';
 let home: string;

@@ -1,14 +1,14 @@
 /** `starling connect`: stores the gateway that all later commands ask. */
 import { text as readAll } from 'node:stream/consumers';
 import { hostName, isLoopbackName, paths, schemas, type Session } from '@starling/contract';
-import { defineCommand } from '../command.js';
-import { fetchFrom, readGatewayAddress, useGateway } from '../gateway-client.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { readRemoteToken } from '../hosts/ssh.js';
-import { givenCredentials, readSecretFile, tokenPattern } from '../proxy-login.js';
-import { saveGateway } from '../saved-gateway.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+import { defineCommand } from '../command.ts';
+import { fetchFrom, readGatewayAddress, useGateway } from '../gateway-client.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { readRemoteToken } from '../hosts/ssh.ts';
+import { givenCredentials, readSecretFile, tokenPattern } from '../proxy-login.ts';
+import { saveGateway } from '../saved-gateway.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 const localGateway = 'http://127.0.0.1:8080';
 

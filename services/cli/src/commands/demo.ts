@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import { resolve } from 'node:path';
 import { readSampleInterval } from '@starling/runtime';
-import { defaultSampleInterval, describeOverload } from '../cluster/capacity.js';
-import { maxInitialNodes, runCluster } from '../cluster/run-cluster.js';
-import { localNodeArgument, runControl } from '../cluster/run-control.js';
-import { type Command, defineCommand, type Values } from '../command.js';
-import { refuseExampleTopic } from '../hosts/example-topic.js';
-import { rejectNewUnusableAddresses } from '../hosts/receivers.js';
-import { readPolicyFile } from '../policy/policy-file.js';
-import { UsageError } from '../usage.js';
+import { defaultSampleInterval, describeOverload } from '../cluster/capacity.ts';
+import { maxInitialNodes, runCluster } from '../cluster/run-cluster.ts';
+import { localNodeArgument, runControl } from '../cluster/run-control.ts';
+import { type Command, defineCommand, type Values } from '../command.ts';
+import { refuseExampleTopic } from '../hosts/example-topic.ts';
+import { rejectNewUnusableAddresses } from '../hosts/receivers.ts';
+import { readPolicyFile } from '../policy/policy-file.ts';
+import { UsageError } from '../usage.ts';
 
 const flags = {
   nodes: { value: 'count', default: '10', help: `the number of nodes, at most ${maxInitialNodes}` },

@@ -13,11 +13,11 @@ import {
   placeOfGap,
   printable,
 } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { jsonFlag, printResult, timeOf } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { jsonFlag, printResult, timeOf } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 const headings: ReadonlyMap<string, string> = new Map([
   ['failing', 'Needs attention'],

@@ -1,12 +1,12 @@
 /** `starling forget`: removes an absent node that will not return from every node. */
 import { printable } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { confirm } from '../confirm.js';
-import { queryFlags } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 export const forget = defineCommand({
   name: 'forget',

@@ -1,6 +1,6 @@
-import { clusterPaths } from '../cluster/cluster-paths.js';
-import { defineCommand } from '../command.js';
-import { runInFolder } from '../hosts/run-in-folder.js';
+import { clusterPaths } from '../cluster/cluster-paths.ts';
+import { defineCommand } from '../command.ts';
+import { runInFolder } from '../hosts/run-in-folder.ts';
 
 export const gateway = defineCommand({
   name: 'gateway',

@@ -1,8 +1,8 @@
 import { csvCell, type HistoryResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { readSince } from '../time-flags.js';
-import { UnknownMetricError } from '../gateway-client.js';
-import { askByService, drawNode, formatCsv, formatHistory, listEvents } from './history.js';
+import { readSince } from '../time-flags.ts';
+import { UnknownMetricError } from '../gateway-client.ts';
+import { askByService, drawNode, formatCsv, formatHistory, listEvents } from './history.ts';
 
 const cpu = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge' as const, slow: false };
 const answer: HistoryResponse = {

@@ -9,14 +9,14 @@ import {
   printable,
   type SeriesResponse,
 } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { ignoreUnknownMetric, queryFlags, UnknownMetricError } from '../gateway-client.js';
-import { jsonFlag, printResult, timeOf } from '../terminal.js';
-import { readSince } from '../time-flags.js';
-import { commandExitCodes, UsageError } from '../usage.js';
-import { drawCharts } from '../history/chart.js';
-import { formatSeriesList, printSeries } from '../history/series.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { ignoreUnknownMetric, queryFlags, UnknownMetricError } from '../gateway-client.ts';
+import { jsonFlag, printResult, timeOf } from '../terminal.ts';
+import { readSince } from '../time-flags.ts';
+import { commandExitCodes, UsageError } from '../usage.ts';
+import { drawCharts } from '../history/chart.ts';
+import { formatSeriesList, printSeries } from '../history/series.ts';
 
 /** The metric that is shown for all nodes if the user names no metric. */
 const defaultMetric = 'system.cpu.utilization';

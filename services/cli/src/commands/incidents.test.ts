@@ -1,8 +1,8 @@
 import type { IncidentInfo, IncidentResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../test/support/findings.js';
+import { findingOf } from '../../../../test/support/findings.ts';
 import { answerOf } from '@starling/monitor/past/reports/report';
-import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.js';
+import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.ts';
 
 const asOf = { node: 'a', name: 'a', time: '2026-12-22T16:00:00.000Z' };
 const disk: IncidentInfo = {

@@ -1,16 +1,16 @@
 /** `starling init`: creates the operator's folder. */
-import { readRoot } from '../authority/authority.js';
-import { defineCommand } from '../command.js';
-import { refuseExampleTopic } from '../hosts/example-topic.js';
-import { type NetworkSettings, networkSettingsError, newNetworkSettings, withLogs } from '../hosts/invitation.js';
+import { readRoot } from '../authority/authority.ts';
+import { defineCommand } from '../command.ts';
+import { refuseExampleTopic } from '../hosts/example-topic.ts';
+import { type NetworkSettings, networkSettingsError, newNetworkSettings, withLogs } from '../hosts/invitation.ts';
 import {
   addKubernetesCluster,
   type KubernetesCluster,
   readKubernetesCluster,
   updateClusterRoots,
-} from '../hosts/kubernetes-clusters.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { describePageUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
+} from '../hosts/kubernetes-clusters.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { describePageUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.ts';
 import {
   describeUnusableAddresses,
   invitedSenders,
@@ -21,11 +21,11 @@ import {
   savedReceivers,
   saveReceivers,
   wantedSenders,
-} from '../hosts/receivers.js';
-import { readSeedsFlag } from '../hosts/seeds.js';
-import { commandName } from '../installation.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+} from '../hosts/receivers.ts';
+import { readSeedsFlag } from '../hosts/seeds.ts';
+import { commandName } from '../installation.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const init = defineCommand({
   name: 'init',

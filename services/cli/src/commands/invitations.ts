@@ -1,15 +1,15 @@
 /** `starling invitations`: what became of each invitation. */
 import { printable, stateWords } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { gatewayFlags } from '../gateway-client.js';
-import { fetchKeyedNodes } from '../hosts/members.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { invitedSenders } from '../hosts/receivers.js';
-import { commandName } from '../installation.js';
-import { formatTable } from '../table.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { gatewayFlags } from '../gateway-client.ts';
+import { fetchKeyedNodes } from '../hosts/members.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { invitedSenders } from '../hosts/receivers.ts';
+import { commandName } from '../installation.ts';
+import { formatTable } from '../table.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 export const invitations = defineCommand({
   name: 'invitations',

@@ -1,13 +1,13 @@
 /** `starling invite`: signs the certificates of one host. */
 import { fchmodSync, fstatSync } from 'node:fs';
-import { defineCommand } from '../command.js';
-import { openPortsIfInvited } from '../compose/closed-ports.js';
-import { composeFolder } from '../hosts/container.js';
-import { HostFolder } from '../hosts/host-folder.js';
-import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitation.js';
-import { makeInvitation } from '../hosts/keyed-invitation.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { adoptPage, proposePageUrl } from '../hosts/page-entry.js';
+import { defineCommand } from '../command.ts';
+import { openPortsIfInvited } from '../compose/closed-ports.ts';
+import { composeFolder } from '../hosts/container.ts';
+import { HostFolder } from '../hosts/host-folder.ts';
+import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitation.ts';
+import { makeInvitation } from '../hosts/keyed-invitation.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { adoptPage, proposePageUrl } from '../hosts/page-entry.ts';
 import {
   describeUnusableAddresses,
   invitedSenders,
@@ -16,13 +16,13 @@ import {
   receiverNames,
   rejectNewUnusableAddresses,
   savedReceivers,
-} from '../hosts/receivers.js';
-import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.js';
-import { defaultReceivers } from '../hosts/senders.js';
-import { joinRemotely, requestKeys, UnfinishedJoinError } from '../hosts/ssh.js';
-import { commandName } from '../installation.js';
-import { jsonFlag, linePrinter, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+} from '../hosts/receivers.ts';
+import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.ts';
+import { defaultReceivers } from '../hosts/senders.ts';
+import { joinRemotely, requestKeys, UnfinishedJoinError } from '../hosts/ssh.ts';
+import { commandName } from '../installation.ts';
+import { jsonFlag, linePrinter, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const invite = defineCommand({
   name: 'invite',

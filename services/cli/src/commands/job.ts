@@ -1,10 +1,10 @@
 /** `starling job`: declares the help, and retires a job. A command line with a command goes to jobs/watched-job.ts instead. */
 import { existsSync, rmSync } from 'node:fs';
-import { defineCommand } from '../command.js';
-import { JobFile } from '../jobs/job-file.js';
-import { textFileFolderOf } from '../jobs/job-folder.js';
-import { jobFlags } from '../jobs/job-options.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+import { defineCommand } from '../command.ts';
+import { JobFile } from '../jobs/job-file.ts';
+import { textFileFolderOf } from '../jobs/job-folder.ts';
+import { jobFlags } from '../jobs/job-options.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const job = defineCommand({
   name: 'job',

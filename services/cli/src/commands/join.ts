@@ -3,17 +3,17 @@ import { createReadStream } from 'node:fs';
 import { text as readAll } from 'node:stream/consumers';
 import { listOf } from '@starling/contract';
 import { decodeForeignText, readBoolean } from '@starling/runtime';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { isFileError } from '../files.js';
-import { ownAddresses } from '../hosts/addresses.js';
-import { applyHostChange, parseHostChange } from '../hosts/host-change.js';
-import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host-folder.js';
-import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.js';
-import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.js';
-import { openPortOf, pageUrlOf } from '../hosts/page-address.js';
-import { applyRootStep, operatorKeysOf, parseRootStep } from '../hosts/root-steps.js';
-import { installedWords } from '../hosts/ssh.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { isFileError } from '../files.ts';
+import { ownAddresses } from '../hosts/addresses.ts';
+import { applyHostChange, parseHostChange } from '../hosts/host-change.ts';
+import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host-folder.ts';
+import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.ts';
+import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.ts';
+import { openPortOf, pageUrlOf } from '../hosts/page-address.ts';
+import { applyRootStep, operatorKeysOf, parseRootStep } from '../hosts/root-steps.ts';
+import { installedWords } from '../hosts/ssh.ts';
 import {
   allowLogs,
   checkUnit,
@@ -21,11 +21,11 @@ import {
   requireRunnableProgram,
   requireSystemd,
   startUnit,
-} from '../hosts/systemd.js';
-import { type Connection, waitForPeer, waitForStart } from '../hosts/wait-for-peer.js';
-import { commandName } from '../installation.js';
-import { jsonFlag, linePrinter, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+} from '../hosts/systemd.ts';
+import { type Connection, waitForPeer, waitForStart } from '../hosts/wait-for-peer.ts';
+import { commandName } from '../installation.ts';
+import { jsonFlag, linePrinter, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 type Print = (line: string) => void;
 

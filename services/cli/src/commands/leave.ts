@@ -2,15 +2,15 @@
 import { existsSync, lstatSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { confirm } from '../confirm.js';
-import { isFileError } from '../files.js';
-import { HostFolder, systemDataFolder } from '../hosts/host-folder.js';
-import { describeCostOfLeaving, fetchSenders } from '../hosts/senders.js';
-import { removeUnit, requireSystemd } from '../hosts/systemd.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import { isFileError } from '../files.ts';
+import { HostFolder, systemDataFolder } from '../hosts/host-folder.ts';
+import { describeCostOfLeaving, fetchSenders } from '../hosts/senders.ts';
+import { removeUnit, requireSystemd } from '../hosts/systemd.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 const stepMs = 10_000;
 const pollMs = 100;

@@ -21,16 +21,16 @@ import {
   type Session,
 } from '@starling/contract';
 import { findDoubts, readPolicy } from '@starling/monitor/policy';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { fetchFrom } from '../gateway-client.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { commandName } from '../installation.js';
-import { type EditFlags, editFlags, editPolicy, editUnsignedFile } from '../policy/editing.js';
-import { applyEdit } from '../policy/editor.js';
-import { formatTable } from '../table.js';
-import { linePrinter, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { fetchFrom } from '../gateway-client.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { commandName } from '../installation.ts';
+import { type EditFlags, editFlags, editPolicy, editUnsignedFile } from '../policy/editing.ts';
+import { applyEdit } from '../policy/editor.ts';
+import { formatTable } from '../table.ts';
+import { linePrinter, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const muteCommand = defineCommand({
   name: 'mute',

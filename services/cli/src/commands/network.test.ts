@@ -1,6 +1,6 @@
 import type { NetworkResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { formatNetwork } from './network.js';
+import { formatNetwork } from './network.ts';
 
 const answer = {
   asOf: { name: 'web-1', time: '2027-01-01T00:00:00.000Z' },

@@ -1,11 +1,11 @@
 /** `starling network`: what is wrong between the nodes, and loss and round trip by zone and by node. */
 import { compareNames, describeGroup, formatMetric, type NetworkResponse, printable } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { formatTable } from '../table.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { formatTable } from '../table.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 type Figures = Pick<NetworkResponse['nodes'][number], 'links' | 'lossRatio' | 'roundTripSeconds'>;
 

@@ -1,13 +1,13 @@
 /** `starling page`: changes the address that the links in messages lead to. */
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { gatewayFlags } from '../gateway-client.js';
-import { changeHosts, describeUnchanged, sshUserFlag } from '../hosts/host-change.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { isLoopbackUrl, isServedDirectly, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
-import { announcePage } from '../hosts/page-entry.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { gatewayFlags } from '../gateway-client.ts';
+import { changeHosts, describeUnchanged, sshUserFlag } from '../hosts/host-change.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { isLoopbackUrl, isServedDirectly, pageUrlVariable, readPageFlag } from '../hosts/page-address.ts';
+import { announcePage } from '../hosts/page-entry.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 export const pageCommand = defineCommand({
   name: 'page',

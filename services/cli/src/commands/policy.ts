@@ -1,13 +1,13 @@
 /** `starling policy`: prints the policy in force. */
 import { type PolicyResponse, printable, printableJson } from '@starling/contract';
 import { policySchema } from '@starling/monitor/policy';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { formatPolicyProgress } from '../policy/progress.js';
-import { jsonFlag } from '../terminal.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { formatPolicyProgress } from '../policy/progress.ts';
+import { jsonFlag } from '../terminal.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 export const policy = defineCommand({
   name: 'policy',

@@ -1,9 +1,9 @@
 /** `starling receivers`: replaces the receivers of notifications on all senders. */
 import { text as readAll } from 'node:stream/consumers';
 import { listOf } from '@starling/contract';
-import { defineCommand } from '../command.js';
-import { changeHosts, describeUnchanged, destinationOf, sshUserFlag } from '../hosts/host-change.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { defineCommand } from '../command.ts';
+import { changeHosts, describeUnchanged, destinationOf, sshUserFlag } from '../hosts/host-change.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
 import {
   describeUnusableAddresses,
   readNotifyFlag,
@@ -12,10 +12,10 @@ import {
   rejectNewUnusableAddresses,
   saveReceivers,
   wantedSenders,
-} from '../hosts/receivers.js';
-import { commandName } from '../installation.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+} from '../hosts/receivers.ts';
+import { commandName } from '../installation.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
 
 export const receiversCommand = defineCommand({
   name: 'receivers',

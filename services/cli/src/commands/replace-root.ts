@@ -2,20 +2,20 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listOf, printable } from '@starling/contract';
-import { defineCommand } from '../command.js';
-import { confirm } from '../confirm.js';
-import { gatewayFlags } from '../gateway-client.js';
-import { sshUserFlag } from '../hosts/host-change.js';
-import { networkSettingsError, newNetworkSettings } from '../hosts/invitation.js';
-import type { KeyedNode } from '../hosts/members.js';
-import { oldRootFile, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import { gatewayFlags } from '../gateway-client.ts';
+import { sshUserFlag } from '../hosts/host-change.ts';
+import { networkSettingsError, newNetworkSettings } from '../hosts/invitation.ts';
+import type { KeyedNode } from '../hosts/members.ts';
+import { oldRootFile, OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
 import {
   askNetwork,
   describePlan,
   leftOutNamesOf,
   type NetworkAnswer,
   planReplacement,
-} from '../hosts/replacement-plan.js';
+} from '../hosts/replacement-plan.ts';
 import {
   type HostAccess,
   knownHostsOf,
@@ -23,13 +23,13 @@ import {
   replaceOnHosts,
   type ReplacementResult,
   rootOf,
-} from '../hosts/root-replacement.js';
-import { shortFingerprintOf } from '../hosts/root-steps.js';
-import { readSeedsFlag } from '../hosts/seeds.js';
-import { joinRemotely, requestKeys, sendRootStep } from '../hosts/ssh.js';
-import { commandName } from '../installation.js';
-import { jsonFlag, linePrinter, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+} from '../hosts/root-replacement.ts';
+import { shortFingerprintOf } from '../hosts/root-steps.ts';
+import { readSeedsFlag } from '../hosts/seeds.ts';
+import { joinRemotely, requestKeys, sendRootStep } from '../hosts/ssh.ts';
+import { commandName } from '../installation.ts';
+import { jsonFlag, linePrinter, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 /** An idle node reads its trust directory every 30 s. */
 const trustDelayMs = 35_000;

@@ -6,11 +6,11 @@ import { paths, schemas } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { revocationsIn, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { serveForTest } from '../../../../test/support/receiver-imitations.js';
-import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { main } from '../main.js';
-import { exampleOf } from '../../../../test/support/schema-example.js';
+import { serveForTest } from '../../../../test/support/receiver-imitations.ts';
+import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { main } from '../main.ts';
+import { exampleOf } from '../../../../test/support/schema-example.ts';
 
 const [answering, stolen] = ['ab'.repeat(32), 'cd'.repeat(32)];
 const time = '2026-12-23T14:00:00.000Z';

@@ -8,13 +8,13 @@ import {
 } from '@starling/telemetry/members/revocations/record';
 import { readForeignFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parseCertificates } from '@starling/runtime/certificates';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { confirm } from '../confirm.js';
-import { gatewayFlags } from '../gateway-client.js';
-import { isHostName } from '../hosts/invitation.js';
-import { fetchKeyedNodes, type KeyedNode } from '../hosts/members.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import { gatewayFlags } from '../gateway-client.ts';
+import { isHostName } from '../hosts/invitation.ts';
+import { fetchKeyedNodes, type KeyedNode } from '../hosts/members.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
 import {
   checkNameIsNotReused,
   findTargets,
@@ -24,11 +24,11 @@ import {
   planEntries,
   type RevocationTarget,
   targetsOfKey,
-} from '../hosts/revocation-plan.js';
-import { commandName } from '../installation.js';
-import { awaitConfirmations, formatEntry, verifiedEntries } from '../signed-entries.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+} from '../hosts/revocation-plan.ts';
+import { commandName } from '../installation.ts';
+import { awaitConfirmations, formatEntry, verifiedEntries } from '../signed-entries.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const revoke = defineCommand({
   name: 'revoke',

@@ -1,6 +1,6 @@
 import type { RulesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { formatRules } from './rules.js';
+import { formatRules } from './rules.ts';
 
 const matches = Array.from({ length: 6 }, (_, i) => ({
   metric: `q${i}`,

@@ -1,11 +1,11 @@
 /** `starling rules`: the rules of a node, and what each of them matches now. */
 import { printable, type RuleInfo, type RulesResponse } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
-import { removeRuleCommand, setRuleCommand } from '../policy/rule-edits.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes } from '../usage.ts';
+import { removeRuleCommand, setRuleCommand } from '../policy/rule-edits.ts';
 
 /** Maximum number of series shown for one rule, without --all. */
 const maxShown = 5;

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seedListCodec, seedsKind } from '@starling/telemetry/members/seeds/record';
 import { expect, it, onTestFinished } from 'vitest';
-import { runInProcess } from '../../../../test/support/command-in-process.js';
-import { serveForTest } from '../../../../test/support/receiver-imitations.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { hostOfDestination } from '../hosts/seeds.js';
+import { runInProcess } from '../../../../test/support/command-in-process.ts';
+import { serveForTest } from '../../../../test/support/receiver-imitations.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { hostOfDestination } from '../hosts/seeds.ts';
 
 it('each call retires all earlier seeds, and changes the seeds of later invitations', async () => {
   const folder = new OperatorFolder(mkdtempSync(join(tmpdir(), 'starling-seeds-')));

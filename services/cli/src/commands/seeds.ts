@@ -8,15 +8,15 @@ import {
   seedsKind,
 } from '@starling/telemetry/members/seeds/record';
 import { signEntry } from '@starling/gossip/format';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { gatewayFlags } from '../gateway-client.js';
-import { networkSettingsError } from '../hosts/invitation.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { readSeedsFlag } from '../hosts/seeds.js';
-import { formatEntry, verifiedEntries } from '../signed-entries.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { gatewayFlags } from '../gateway-client.ts';
+import { networkSettingsError } from '../hosts/invitation.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { readSeedsFlag } from '../hosts/seeds.ts';
+import { formatEntry, verifiedEntries } from '../signed-entries.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes, UsageError } from '../usage.ts';
 
 export const seedsCommand = defineCommand({
   name: 'seeds',

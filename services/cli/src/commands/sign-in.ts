@@ -1,18 +1,18 @@
 /** `starling sign-in`: prints a link that signs a browser in, and its QR code for a phone. */
 import { paths, schemas, type SignInTicket } from '@starling/contract';
-import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayFlags, gatewayUrl, isHostFolder, useGateway, userName } from '../gateway-client.js';
-import { composeFolder } from '../hosts/container.js';
-import { ownAddresses } from '../hosts/addresses.js';
-import { HostFolder } from '../hosts/host-folder.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { isLoopbackUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
-import { hostOfDestination } from '../hosts/seeds.js';
-import { gatewayOfHost } from '../hosts/token.js';
-import { commandName } from '../installation.js';
-import { readSavedGateway } from '../saved-gateway.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { defineCommand } from '../command.ts';
+import { fetchFrom, gatewayFlags, gatewayUrl, isHostFolder, useGateway, userName } from '../gateway-client.ts';
+import { composeFolder } from '../hosts/container.ts';
+import { ownAddresses } from '../hosts/addresses.ts';
+import { HostFolder } from '../hosts/host-folder.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { isLoopbackUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.ts';
+import { hostOfDestination } from '../hosts/seeds.ts';
+import { gatewayOfHost } from '../hosts/token.ts';
+import { commandName } from '../installation.ts';
+import { readSavedGateway } from '../saved-gateway.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 export const signIn = defineCommand({
   name: 'sign-in',

@@ -1,16 +1,16 @@
 /** `starling sign-out`: ends all sessions of the web UI by giving each gateway a new token. */
 import { listOf } from '@starling/contract';
-import { defineCommand } from '../command.js';
-import { assignFiles, composeOwners, composePageFolder } from '../compose/permissions.js';
-import { composeFolder } from '../hosts/container.js';
-import { type ChangeOutcome, destinationOf, sshUserFlag } from '../hosts/host-change.js';
-import { HostFolder, readIfPresent } from '../hosts/host-folder.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { readRemoteToken, updateRemotely } from '../hosts/ssh.js';
-import { replaceToken } from '../hosts/token.js';
-import { readSavedGateway, saveGateway } from '../saved-gateway.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { defineCommand } from '../command.ts';
+import { assignFiles, composeOwners, composePageFolder } from '../compose/permissions.ts';
+import { composeFolder } from '../hosts/container.ts';
+import { type ChangeOutcome, destinationOf, sshUserFlag } from '../hosts/host-change.ts';
+import { HostFolder, readIfPresent } from '../hosts/host-folder.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { readRemoteToken, updateRemotely } from '../hosts/ssh.ts';
+import { replaceToken } from '../hosts/token.ts';
+import { readSavedGateway, saveGateway } from '../saved-gateway.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
 
 const adviceForContainers =
   'With Compose, run "docker compose run --rm admin sign-out" on the host. On Kubernetes, put a new token into the Secret of ui.token.';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { serveForTest } from '../../../../test/support/receiver-imitations.js';
-import { main } from '../main.js';
+import { serveForTest } from '../../../../test/support/receiver-imitations.ts';
+import { main } from '../main.ts';
 
 const node = 'ab'.repeat(32);
 const silence = {

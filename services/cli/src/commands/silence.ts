@@ -1,13 +1,13 @@
 /** `starling silence`: mutes notifications for a time, and lists and cancels silences. */
 import { describePerson, printable, type SilencesResponse } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags, requestIdFlag } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { findTeam, silenceLabelOf, teamFlags } from '../team-filter.js';
-import { jsonFlag, printResult, timeOf } from '../terminal.js';
-import { readStart } from '../time-flags.js';
-import { commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags, requestIdFlag } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { findTeam, silenceLabelOf, teamFlags } from '../team-filter.ts';
+import { jsonFlag, printResult, timeOf } from '../terminal.ts';
+import { readStart } from '../time-flags.ts';
+import { commandExitCodes, UsageError } from '../usage.ts';
 
 export const silenceCommand = defineCommand({
   name: 'silence',

@@ -6,9 +6,9 @@ import { groupFindings } from '@starling/monitor/core/causes/grouping';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { quietIf } from '@starling/monitor/core/findings/quiet';
 import { expect, it, vi } from 'vitest';
-import { fetchReplicaCpu } from '../member-table.js';
-import { formatStatusOfOne } from '../status-of-one.js';
-import { formatStatus, formatTcpPeers } from './status.js';
+import { fetchReplicaCpu } from '../member-table.ts';
+import { formatStatusOfOne } from '../status-of-one.ts';
+import { formatStatus, formatTcpPeers } from './status.ts';
 
 const id = 'ab'.repeat(32);
 const node = (name: string): NodeSummary => ({

@@ -39,15 +39,15 @@ import {
 } from '@starling/contract';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { runningElsewhere, withOtherSides } from '@starling/monitor/members/links/other-sides';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.js';
-import { fetchReplicaCpu, formatMemberTable } from '../member-table.js';
-import { formatTable } from '../table.js';
-import { findTeam, type Team, teamFlags } from '../team-filter.js';
-import { coloured, printResult, timeOf } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
-import { printStatusOfOne } from '../status-of-one.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.ts';
+import { fetchReplicaCpu, formatMemberTable } from '../member-table.ts';
+import { formatTable } from '../table.ts';
+import { findTeam, type Team, teamFlags } from '../team-filter.ts';
+import { coloured, printResult, timeOf } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
+import { printStatusOfOne } from '../status-of-one.ts';
 
 /** Rows of the table without `--all`. */
 const maxRows = 30;

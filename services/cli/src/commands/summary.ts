@@ -10,12 +10,12 @@ import {
   type SummaryResponse,
   summarySentenceOf,
 } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
-import { formatTable } from '../table.js';
-import { coloured, jsonFlag, printResult } from '../terminal.js';
-import { commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { queryFlags } from '../gateway-client.ts';
+import { formatTable } from '../table.ts';
+import { coloured, jsonFlag, printResult } from '../terminal.ts';
+import { commandExitCodes, UsageError } from '../usage.ts';
 
 const typeWords = { note: 'note', change: 'change', machine: 'machine', gap: 'no data' } as const;
 

@@ -12,10 +12,10 @@ import {
   makeAuthority,
   createCheckInput,
   nowMs,
-} from '../../../verification/src/authority.fixture.js';
-import { CommandError } from '../usage.js';
-import { runCommandLine } from '../parser.js';
-import { formatVerification, verify } from './verify.js';
+} from '../../../verification/src/authority.fixture.ts';
+import { CommandError } from '../usage.ts';
+import { runCommandLine } from '../parser.ts';
+import { formatVerification, verify } from './verify.ts';
 
 const runVerify = (args: string[]) => runCommandLine([verify], ['verify', ...args]);
 

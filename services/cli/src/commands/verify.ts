@@ -16,16 +16,16 @@ import { recapSteps } from '@starling/telemetry/history/format/recap';
 import { readForeignFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
 import type { Verification } from '@starling/verification';
-import { ApiClient } from '../api-client.js';
-import { localClusterName } from '../cluster/local-cluster.js';
-import { clusterPaths } from '../cluster/cluster-paths.js';
-import { defineCommand } from '../command.js';
-import { fetchFrom, isHostFolder, isSavedGateway, queryFlags } from '../gateway-client.js';
-import { openHostFolder } from '../hosts/container.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { formatHistory } from './history.js';
-import { jsonFlag, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { localClusterName } from '../cluster/local-cluster.ts';
+import { clusterPaths } from '../cluster/cluster-paths.ts';
+import { defineCommand } from '../command.ts';
+import { fetchFrom, isHostFolder, isSavedGateway, queryFlags } from '../gateway-client.ts';
+import { openHostFolder } from '../hosts/container.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { formatHistory } from './history.ts';
+import { jsonFlag, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const verify = defineCommand({
   name: 'verify',

@@ -1,11 +1,11 @@
 /** The variables that a user gives to `docker compose up`, and the defaults that the machine provides. */
 import { hostname, networkInterfaces } from 'node:os';
 import { formatHostPort, parseSeed, readBoolean, readOptionalTextFile } from '@starling/runtime';
-import { ownAddresses } from '../hosts/addresses.js';
-import { type Invitation, isHostName, parseInvitation } from '../hosts/invitation.js';
-import { readPageFlag } from '../hosts/page-address.js';
-import { readNotifyFlag } from '../hosts/receivers.js';
-import { CommandError } from '../usage.js';
+import { ownAddresses } from '../hosts/addresses.ts';
+import { type Invitation, isHostName, parseInvitation } from '../hosts/invitation.ts';
+import { readPageFlag } from '../hosts/page-address.ts';
+import { readNotifyFlag } from '../hosts/receivers.ts';
+import { CommandError } from '../usage.ts';
 
 /** A choice is undefined if its variable is empty, and the host then keeps its earlier choice. */
 export interface Choices {

@@ -1,10 +1,10 @@
 /** A single Compose host has no peers, so its node listens on the loopback address until the first invitation. */
 import { unwatchFile, watchFile } from 'node:fs';
-import { editTextFile } from '../edited-file.js';
-import { listenAddressOf, ownAddresses } from '../hosts/addresses.js';
-import { type HostFolder, type HostProgram } from '../hosts/host-folder.js';
-import type { OperatorFolder } from '../hosts/operator-folder.js';
-import { readSettingsIfPresent, updateSettingsFile, type Variables } from '../hosts/settings-file.js';
+import { editTextFile } from '../edited-file.ts';
+import { listenAddressOf, ownAddresses } from '../hosts/addresses.ts';
+import { type HostFolder, type HostProgram } from '../hosts/host-folder.ts';
+import type { OperatorFolder } from '../hosts/operator-folder.ts';
+import { readSettingsIfPresent, updateSettingsFile, type Variables } from '../hosts/settings-file.ts';
 
 export const closedPortSettings = { STARLING_LISTEN: '127.0.0.1:9740', STARLING_API_REMOTE: 'false' } as const;
 const watchIntervalMs = 2_000;

@@ -5,11 +5,11 @@
 import { existsSync, lchownSync, lstatSync, chmodSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readBoolean } from '@starling/runtime';
-import { makeFolder, writeFileAtomically } from '../files.js';
-import type { HostFolder } from '../hosts/host-folder.js';
-import type { OperatorFolder } from '../hosts/operator-folder.js';
-import { pageUrlVariable } from '../hosts/page-address.js';
-import { updateSettingsFile } from '../hosts/settings-file.js';
+import { makeFolder, writeFileAtomically } from '../files.ts';
+import type { HostFolder } from '../hosts/host-folder.ts';
+import type { OperatorFolder } from '../hosts/operator-folder.ts';
+import { pageUrlVariable } from '../hosts/page-address.ts';
+import { updateSettingsFile } from '../hosts/settings-file.ts';
 
 /** Each number is the id of both a user and a group. */
 export interface Owners {

@@ -2,20 +2,20 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { runInProcess } from '../../../../test/support/command-in-process.js';
-import { composeGateway } from '../hosts/container.js';
-import { HostFolder } from '../hosts/host-folder.js';
-import { formatInvitation } from '../hosts/invitation.js';
-import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { saveReceivers } from '../hosts/receivers.js';
-import { type HostAccess, knownHostsOf, renewRoot, replaceOnHosts, rootOf } from '../hosts/root-replacement.js';
-import { shortFingerprintOf } from '../hosts/root-steps.js';
-import { readChoices } from './choices.js';
-import { storeSettings } from './closed-ports.js';
-import { safeListenHost } from '../hosts/page-exposure.js';
-import { assignEditorFiles, assignFiles, composeOwners } from './permissions.js';
-import { setUpHost } from './setup.js';
+import { runInProcess } from '../../../../test/support/command-in-process.ts';
+import { composeGateway } from '../hosts/container.ts';
+import { HostFolder } from '../hosts/host-folder.ts';
+import { formatInvitation } from '../hosts/invitation.ts';
+import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { saveReceivers } from '../hosts/receivers.ts';
+import { type HostAccess, knownHostsOf, renewRoot, replaceOnHosts, rootOf } from '../hosts/root-replacement.ts';
+import { shortFingerprintOf } from '../hosts/root-steps.ts';
+import { readChoices } from './choices.ts';
+import { storeSettings } from './closed-ports.ts';
+import { safeListenHost } from '../hosts/page-exposure.ts';
+import { assignEditorFiles, assignFiles, composeOwners } from './permissions.ts';
+import { setUpHost } from './setup.ts';
 
 const notify = 'ntfy:https://ntfy.example/secret-topic';
 

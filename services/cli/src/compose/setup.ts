@@ -4,26 +4,26 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { formatHostPort } from '@starling/runtime';
-import { writeFileAtomically } from '../files.js';
-import { ownAddresses, seedTargetsOf } from '../hosts/addresses.js';
-import { describeExampleTopic, refuseExampleTopic } from '../hosts/example-topic.js';
-import type { HostFolder } from '../hosts/host-folder.js';
-import { checkInvitation, installInvitation, UnknownRootError } from '../hosts/install.js';
-import { type Invitation, newNetworkSettings } from '../hosts/invitation.js';
-import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
-import type { OperatorFolder } from '../hosts/operator-folder.js';
-import { gatewaySettingsFor, isLoopbackUrl, isServedDirectly, pageUrlVariable } from '../hosts/page-address.js';
-import { listensInPublic, safeListenHost } from '../hosts/page-exposure.js';
+import { writeFileAtomically } from '../files.ts';
+import { ownAddresses, seedTargetsOf } from '../hosts/addresses.ts';
+import { describeExampleTopic, refuseExampleTopic } from '../hosts/example-topic.ts';
+import type { HostFolder } from '../hosts/host-folder.ts';
+import { checkInvitation, installInvitation, UnknownRootError } from '../hosts/install.ts';
+import { type Invitation, newNetworkSettings } from '../hosts/invitation.ts';
+import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.ts';
+import type { OperatorFolder } from '../hosts/operator-folder.ts';
+import { gatewaySettingsFor, isLoopbackUrl, isServedDirectly, pageUrlVariable } from '../hosts/page-address.ts';
+import { listensInPublic, safeListenHost } from '../hosts/page-exposure.ts';
 import {
   describeUnusableAddresses,
   receiverNames,
   rejectNewUnusableAddresses,
   saveReceivers,
-} from '../hosts/receivers.js';
-import type { Variables } from '../hosts/settings-file.js';
-import { CommandError } from '../usage.js';
-import { type Choices, defaultAddress, defaultName } from './choices.js';
-import { closedPortSettings, hasClosedPorts, openPortsIfInvited, storeSettings } from './closed-ports.js';
+} from '../hosts/receivers.ts';
+import type { Variables } from '../hosts/settings-file.ts';
+import { CommandError } from '../usage.ts';
+import { type Choices, defaultAddress, defaultName } from './choices.ts';
+import { closedPortSettings, hasClosedPorts, openPortsIfInvited, storeSettings } from './closed-ports.ts';
 
 type Print = (line: string) => void;
 

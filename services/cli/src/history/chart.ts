@@ -1,6 +1,6 @@
 /** Draws past values in a terminal, one line of bars for each series. */
 import { formatMetric, type HistoryResponse, printable } from '@starling/contract';
-import { timeOf } from '../terminal.js';
+import { timeOf } from '../terminal.ts';
 
 type Values = HistoryResponse['series'][number]['means'];
 

@@ -10,8 +10,8 @@ import {
   type SeriesResponse,
   titledLines,
 } from '@starling/contract';
-import { printResult } from '../terminal.js';
-import { drawCharts } from './chart.js';
+import { printResult } from '../terminal.ts';
+import { drawCharts } from './chart.ts';
 
 const maxShownValues = 5;
 

@@ -2,7 +2,7 @@
 import { networkInterfaces } from 'node:os';
 import { isLoopbackName } from '@starling/contract';
 import { formatHostPort, parseSeed } from '@starling/runtime';
-import type { Invitation } from './invitation.js';
+import type { Invitation } from './invitation.ts';
 
 const defaultPort = 9_740;
 const apiPort = 9_741;

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { containerUrl, openHostFolder } from './container.js';
-import { HostFolder } from './host-folder.js';
+import { containerUrl, openHostFolder } from './container.ts';
+import { HostFolder } from './host-folder.ts';
 
 it.each([
   [{}, null],

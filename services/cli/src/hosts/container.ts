@@ -1,11 +1,11 @@
 /** Lets the commands ask the program beside them when they run in one of the images, as with `kubectl exec`. */
 import { join } from 'node:path';
 import { readTextFile } from '@starling/runtime';
-import { isReadable } from '../files.js';
-import type { SavedGateway } from '../saved-gateway.js';
-import { CommandError } from '../usage.js';
-import { type ClientCertificate, HostFolder, type HostProgram } from './host-folder.js';
-import type { Variables } from './settings-file.js';
+import { isReadable } from '../files.ts';
+import type { SavedGateway } from '../saved-gateway.ts';
+import { CommandError } from '../usage.ts';
+import { type ClientCertificate, HostFolder, type HostProgram } from './host-folder.ts';
+import type { Variables } from './settings-file.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

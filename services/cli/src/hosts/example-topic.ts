@@ -1,6 +1,6 @@
 /** Keeps a new installation from sending its messages to an ntfy topic that a manual of Starling has printed. */
 import { randomBytes } from 'node:crypto';
-import { UsageError } from '../usage.js';
+import { UsageError } from '../usage.ts';
 
 /** The chart's "starling.usesExampleTopic" has the same names. */
 const exampleTopic = /\/\/ntfy\.sh\/(?:my-secret-topic|your-topic)(?![\w-])/i;

@@ -4,15 +4,15 @@
  */
 import { listOf } from '@starling/contract';
 import { readPageUrl, readSinks } from '@starling/monitor/alerting/notifications/addresses';
-import { editTextFile } from '../edited-file.js';
-import { CommandError } from '../usage.js';
-import { ownAddresses } from './addresses.js';
-import type { HostFolder, HostProgram } from './host-folder.js';
-import type { IssuedInvitation } from './operator-folder.js';
-import { gatewaySettingsFor, isLoopbackUrl, openPortOf, pageUrlVariable } from './page-address.js';
-import { readSettingsIfPresent, updateSettingsFile, type Variables } from './settings-file.js';
-import { updateRemotely } from './ssh.js';
-import { addMissingToken, replaceToken } from './token.js';
+import { editTextFile } from '../edited-file.ts';
+import { CommandError } from '../usage.ts';
+import { ownAddresses } from './addresses.ts';
+import type { HostFolder, HostProgram } from './host-folder.ts';
+import type { IssuedInvitation } from './operator-folder.ts';
+import { gatewaySettingsFor, isLoopbackUrl, openPortOf, pageUrlVariable } from './page-address.ts';
+import { readSettingsIfPresent, updateSettingsFile, type Variables } from './settings-file.ts';
+import { updateRemotely } from './ssh.ts';
+import { addMissingToken, replaceToken } from './token.ts';
 
 export interface HostChange {
   readonly name: string;

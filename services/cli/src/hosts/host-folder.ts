@@ -2,8 +2,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readForeignFile, readTextFile } from '@starling/runtime';
-import { ownAddresses, seedsAsTargets } from './addresses.js';
-import { parseSettingsFile, readSettingsIfPresent, type Variables } from './settings-file.js';
+import { ownAddresses, seedsAsTargets } from './addresses.ts';
+import { parseSettingsFile, readSettingsIfPresent, type Variables } from './settings-file.ts';
 
 export const systemFolder = '/etc/starling';
 export const systemDataFolder = '/var/lib/starling';

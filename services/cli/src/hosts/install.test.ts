@@ -2,11 +2,11 @@ import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { main } from '../main.js';
-import { HostFolder } from './host-folder.js';
-import { checkInvitation, installInvitation } from './install.js';
-import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import { OperatorFolder } from './operator-folder.js';
+import { main } from '../main.ts';
+import { HostFolder } from './host-folder.ts';
+import { checkInvitation, installInvitation } from './install.ts';
+import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import { OperatorFolder } from './operator-folder.ts';
 
 async function init(folder: OperatorFolder, ...args: string[]): Promise<number> {
   const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, 'write').mockReturnValue(true));

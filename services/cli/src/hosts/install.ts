@@ -9,19 +9,19 @@ import {
   parsePrivateKey,
   parseRoots,
 } from '@starling/runtime/certificates';
-import { editTextFile } from '../edited-file.js';
-import { makeFolder, writeFileAtomically } from '../files.js';
-import { commandName } from '../installation.js';
-import { CommandError } from '../usage.js';
-import { listenAddressOf, ownAddresses } from './addresses.js';
-import { type HostFolder, type HostProgram, readPemIfPresent } from './host-folder.js';
-import type { Invitation, InvitedLeaf } from './invitation.js';
-import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import { gatewaySettingsFor, hostOf, pageUrlOf, pageUrlVariable } from './page-address.js';
-import { opensPortByDefault } from './page-exposure.js';
-import { isFingerprintOf, isNameOf, operatorKeysOf, overlapFileOf, ownChain } from './root-steps.js';
-import { readSettingsIfPresent, updateSettingsFile, type Variables } from './settings-file.js';
-import { makeToken } from './token.js';
+import { editTextFile } from '../edited-file.ts';
+import { makeFolder, writeFileAtomically } from '../files.ts';
+import { commandName } from '../installation.ts';
+import { CommandError } from '../usage.ts';
+import { listenAddressOf, ownAddresses } from './addresses.ts';
+import { type HostFolder, type HostProgram, readPemIfPresent } from './host-folder.ts';
+import type { Invitation, InvitedLeaf } from './invitation.ts';
+import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import { gatewaySettingsFor, hostOf, pageUrlOf, pageUrlVariable } from './page-address.ts';
+import { opensPortByDefault } from './page-exposure.ts';
+import { isFingerprintOf, isNameOf, operatorKeysOf, overlapFileOf, ownChain } from './root-steps.ts';
+import { readSettingsIfPresent, updateSettingsFile, type Variables } from './settings-file.ts';
+import { makeToken } from './token.ts';
 
 /** An invitation that fits the host, with all its keys. */
 export interface CheckedInvitation extends Invitation {

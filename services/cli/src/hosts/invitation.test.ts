@@ -3,14 +3,14 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { main } from '../main.js';
-import { listenAddressOf } from './addresses.js';
-import { HostFolder } from './host-folder.js';
-import { checkInvitation, installInvitation, prepareKey } from './install.js';
-import { formatInvitation, type Invitation, parseInvitation, typedLabelsError } from './invitation.js';
-import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import { OperatorFolder } from './operator-folder.js';
-import { parseSettingsFile, withoutFileComments } from './settings-file.js';
+import { main } from '../main.ts';
+import { listenAddressOf } from './addresses.ts';
+import { HostFolder } from './host-folder.ts';
+import { checkInvitation, installInvitation, prepareKey } from './install.ts';
+import { formatInvitation, type Invitation, parseInvitation, typedLabelsError } from './invitation.ts';
+import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import { OperatorFolder } from './operator-folder.ts';
+import { parseSettingsFile, withoutFileComments } from './settings-file.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'starling-invitation-'));
 const [ours, theirs] = ['ours', 'theirs'].map((name) => new OperatorFolder(join(scratch, name)));

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { parseJson, printable } from '@starling/contract';
 import { descriptorError, isClusterName, isNodeId } from '@starling/gossip/format';
 import { describeJoinedLabels, parseSeeds, readLabels } from '@starling/runtime';
-import { CommandError } from '../usage.js';
+import { CommandError } from '../usage.ts';
 
 /** What all hosts of a network have in common. */
 export interface NetworkSettings {

@@ -3,11 +3,11 @@ import { appendFileSync, chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { main } from '../main.js';
-import { listenAddressOf, seedsAsTargets } from './addresses.js';
-import { HostFolder } from './host-folder.js';
-import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import { describeDoubtfulLines } from './settings-file.js';
+import { main } from '../main.ts';
+import { listenAddressOf, seedsAsTargets } from './addresses.ts';
+import { HostFolder } from './host-folder.ts';
+import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import { describeDoubtfulLines } from './settings-file.ts';
 
 async function run(...args: string[]): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const output = { stdout: '', stderr: '' };

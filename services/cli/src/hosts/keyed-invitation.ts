@@ -1,7 +1,7 @@
 /** Makes an invitation that contains the keys of its host, for a host that ssh does not reach. */
-import { formatInvitation } from './invitation.js';
-import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import type { InvitationOrder, OperatorFolder } from './operator-folder.js';
+import { formatInvitation } from './invitation.ts';
+import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import type { InvitationOrder, OperatorFolder } from './operator-folder.ts';
 
 export async function makeInvitation(
   folder: OperatorFolder,

@@ -6,11 +6,11 @@ import { policyKind, unpackPolicy } from '@starling/monitor/policy';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
-import { runInProcess } from '../../../../test/support/command-in-process.js';
-import { makeRoot } from '../authority/authority.js';
-import { verifiedEntries } from '../signed-entries.js';
-import { HostFolder } from './host-folder.js';
-import { OperatorFolder } from './operator-folder.js';
+import { runInProcess } from '../../../../test/support/command-in-process.ts';
+import { makeRoot } from '../authority/authority.ts';
+import { verifiedEntries } from '../signed-entries.ts';
+import { HostFolder } from './host-folder.ts';
+import { OperatorFolder } from './operator-folder.ts';
 
 const firstFlags = ['--seeds', 'vps', '--notify', 'ntfy:https://ntfy.sh/long-random-topic'];
 const chartPolicy = 'checks: { shop: "https://shop.example" }\n';

@@ -8,14 +8,14 @@ import { basename } from 'node:path';
 import { helmUpgrade, shellLine } from '@starling/contract';
 import { hasContent, type Policy } from '@starling/monitor/policy';
 import { parseCertificates } from '@starling/runtime/certificates';
-import { makeFolder, writeFileAtomically } from '../files.js';
-import { commandName } from '../installation.js';
-import { signPolicy, sizeErrorOf } from '../policy/applying.js';
-import { validPolicyOf } from '../policy/policy-file.js';
-import { CommandError, UsageError } from '../usage.js';
-import { readIfPresent, readPemIfPresent, rootFilesIn } from './host-folder.js';
-import { type KubernetesRelease, readKubernetesRelease } from './kubernetes-release.js';
-import type { OperatorFolder } from './operator-folder.js';
+import { makeFolder, writeFileAtomically } from '../files.ts';
+import { commandName } from '../installation.ts';
+import { signPolicy, sizeErrorOf } from '../policy/applying.ts';
+import { validPolicyOf } from '../policy/policy-file.ts';
+import { CommandError, UsageError } from '../usage.ts';
+import { readIfPresent, readPemIfPresent, rootFilesIn } from './host-folder.ts';
+import { type KubernetesRelease, readKubernetesRelease } from './kubernetes-release.ts';
+import type { OperatorFolder } from './operator-folder.ts';
 
 export interface KubernetesCluster extends KubernetesRelease {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { listOf, printable } from '@starling/contract';
-import { CommandError } from '../usage.js';
+import { CommandError } from '../usage.ts';
 
 export interface KubernetesRelease {
   readonly context: string;

@@ -6,9 +6,9 @@ import { text as readAll } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { wasNeverSent } from '@starling/runtime';
 import { buildTls, CertificateError, parseCertificates, TrustedRoots } from '@starling/runtime/certificates';
-import { isFileError } from '../files.js';
-import { CommandError, NoAnswerError } from '../usage.js';
-import type { ClientCertificate, HostFolder } from './host-folder.js';
+import { isFileError } from '../files.ts';
+import { CommandError, NoAnswerError } from '../usage.ts';
+import type { ClientCertificate, HostFolder } from './host-folder.ts';
 
 /** @throws CommandError */
 export async function requestLocalNode(

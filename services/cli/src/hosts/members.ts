@@ -2,7 +2,7 @@
 import type { NodeSummary } from '@starling/contract';
 import { decodeCertificate, decodeCredential, parseSpiffeId } from '@starling/gossip/format';
 import { keyIdOf } from '@starling/runtime/certificates';
-import type { ApiClient } from '../api-client.js';
+import type { ApiClient } from '../api-client.ts';
 
 export interface KeyedNode extends Pick<NodeSummary, 'id' | 'name' | 'state' | 'stopReason'> {
   /** Null if all nodes share it. */

@@ -8,14 +8,14 @@ import type { Revocation } from '@starling/telemetry/members/revocations/record'
 import { readForeignFile, readTextFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parsePrivateKey, readRoots } from '@starling/runtime/certificates';
 import { makeLeaf } from '@starling/network/issuance';
-import { makeRoot, readRoot } from '../authority/authority.js';
-import { makeFolder, writeFileAtomically } from '../files.js';
-import { commandName } from '../installation.js';
-import { CommandError } from '../usage.js';
-import { rootFilesIn } from './host-folder.js';
-import { type Invitation, type NetworkSettings, networkSettingsError, withLogs } from './invitation.js';
-import { operatorIdOf, pemOfKey } from './keys.js';
-import { pageUrlVariable } from './page-address.js';
+import { makeRoot, readRoot } from '../authority/authority.ts';
+import { makeFolder, writeFileAtomically } from '../files.ts';
+import { commandName } from '../installation.ts';
+import { CommandError } from '../usage.ts';
+import { rootFilesIn } from './host-folder.ts';
+import { type Invitation, type NetworkSettings, networkSettingsError, withLogs } from './invitation.ts';
+import { operatorIdOf, pemOfKey } from './keys.ts';
+import { pageUrlVariable } from './page-address.ts';
 
 export const operatorFlags = {
   dir: { value: 'folder', help: "the operator's folder; by default ~/.config/starling" },

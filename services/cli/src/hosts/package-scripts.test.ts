@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { HostFolder, systemFolder } from './host-folder.js';
+import { HostFolder, systemFolder } from './host-folder.ts';
 
 /** Only the node's unit is enabled. */
 const imitations = `

@@ -2,9 +2,9 @@
 import { isIP } from 'node:net';
 import { isLoopbackName } from '@starling/contract';
 import { readPageUrl } from '@starling/monitor/alerting/notifications/addresses';
-import { UsageError } from '../usage.js';
-import type { NetworkSettings } from './invitation.js';
-import type { Variables } from './settings-file.js';
+import { UsageError } from '../usage.ts';
+import type { NetworkSettings } from './invitation.ts';
+import type { Variables } from './settings-file.ts';
 
 export const pageUrlVariable = 'STARLING_NOTIFY_PAGE_URL';
 const firstUnprivilegedPort = 1_024;

@@ -8,19 +8,19 @@ import {
   pageKind,
 } from '@starling/monitor/alerting/notifications/page-record';
 import { signEntry } from '@starling/gossip/format';
-import { ApiClient } from '../api-client.js';
-import { useGateway } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { readSavedGateway, saveGateway } from '../saved-gateway.js';
-import { formatEntry, verifiedEntries } from '../signed-entries.js';
-import { CommandError } from '../usage.js';
-import { HostFolder } from './host-folder.js';
-import { networkSettingsError } from './invitation.js';
-import type { OperatorFolder } from './operator-folder.js';
-import { hostOf, isLoopbackUrl, pageUrlVariable } from './page-address.js';
-import { opensPortByDefault } from './page-exposure.js';
-import { hostOfDestination } from './seeds.js';
-import { readRemoteToken, resolveSshAlias } from './ssh.js';
+import { ApiClient } from '../api-client.ts';
+import { useGateway } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { readSavedGateway, saveGateway } from '../saved-gateway.ts';
+import { formatEntry, verifiedEntries } from '../signed-entries.ts';
+import { CommandError } from '../usage.ts';
+import { HostFolder } from './host-folder.ts';
+import { networkSettingsError } from './invitation.ts';
+import type { OperatorFolder } from './operator-folder.ts';
+import { hostOf, isLoopbackUrl, pageUrlVariable } from './page-address.ts';
+import { opensPortByDefault } from './page-exposure.ts';
+import { hostOfDestination } from './seeds.ts';
+import { readRemoteToken, resolveSshAlias } from './ssh.ts';
 
 const gatewayPort = 8_080;
 const loopbackPageUrl = `http://127.0.0.1:${gatewayPort}/`;

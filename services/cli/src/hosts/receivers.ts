@@ -1,10 +1,10 @@
 /** The receivers of notifications in the operator's folder, and the choice of the hosts that send to them. */
 import { readSinks, splitAddresses } from '@starling/monitor/alerting/notifications/addresses';
 import { readOptionalTextFile } from '@starling/runtime';
-import { writeFileAtomically } from '../files.js';
-import { CommandError, UsageError } from '../usage.js';
-import { readIfPresent } from './host-folder.js';
-import type { OperatorFolder } from './operator-folder.js';
+import { writeFileAtomically } from '../files.ts';
+import { CommandError, UsageError } from '../usage.ts';
+import { readIfPresent } from './host-folder.ts';
+import type { OperatorFolder } from './operator-folder.ts';
 
 /** With three senders, a message survives the death of two of them. */
 export const wantedSenders = 3;

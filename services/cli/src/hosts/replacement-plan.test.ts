@@ -1,7 +1,7 @@
 import type { Revocation } from '@starling/telemetry/members/revocations/record';
 import { expect, it } from 'vitest';
-import type { KeyedNode } from './members.js';
-import { describePlan, leftOutNamesOf, planReplacement, type TypedNames } from './replacement-plan.js';
+import type { KeyedNode } from './members.ts';
+import { describePlan, leftOutNamesOf, planReplacement, type TypedNames } from './replacement-plan.ts';
 
 const issuedAt = '2026-06-01T00:00:00Z';
 const laterMs = Date.parse(issuedAt) + 1;

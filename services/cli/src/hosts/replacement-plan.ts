@@ -10,14 +10,14 @@ import {
   revocationsIn,
   revocationsKind,
 } from '@starling/telemetry/members/revocations/record';
-import { ApiClient } from '../api-client.js';
-import { commandName } from '../installation.js';
-import { verifiedEntries } from '../signed-entries.js';
-import { CommandError, UsageError } from '../usage.js';
-import { isHostName } from './invitation.js';
-import { fetchKeyedNodes, type KeyedNode } from './members.js';
-import type { IssuedInvitation, OperatorFolder } from './operator-folder.js';
-import type { KnownHost } from './root-replacement.js';
+import { ApiClient } from '../api-client.ts';
+import { commandName } from '../installation.ts';
+import { verifiedEntries } from '../signed-entries.ts';
+import { CommandError, UsageError } from '../usage.ts';
+import { isHostName } from './invitation.ts';
+import { fetchKeyedNodes, type KeyedNode } from './members.ts';
+import type { IssuedInvitation, OperatorFolder } from './operator-folder.ts';
+import type { KnownHost } from './root-replacement.ts';
 
 export interface NetworkAnswer {
   /** Null if no node has answered. */

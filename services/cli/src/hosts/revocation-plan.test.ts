@@ -3,8 +3,8 @@ import type { ReplicatedEntry } from '@starling/gossip/format';
 import { type Revocation, revocationsIn, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { EntrySet, isEntrySignature } from '@starling/network/replicated';
 import { describe, expect, it } from 'vitest';
-import { operatorIdOf } from './keys.js';
-import { checkNameIsNotReused, findTargets, formatProgress, planEntries } from './revocation-plan.js';
+import { operatorIdOf } from './keys.ts';
+import { checkNameIsNotReused, findTargets, formatProgress, planEntries } from './revocation-plan.ts';
 
 const idOf = (n: number) => n.toString(16).padStart(8, '0').repeat(8);
 const keyOf = (n: number) => `f${idOf(n).slice(1, 32)}`;

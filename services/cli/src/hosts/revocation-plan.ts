@@ -9,10 +9,10 @@ import {
   subjectOfRevocation,
 } from '@starling/telemetry/members/revocations/record';
 import { type EntrySigner, isNodeId, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
-import { commandName } from '../installation.js';
-import { CommandError } from '../usage.js';
-import type { KeyedNode } from './members.js';
-import type { IssuedInvitation } from './operator-folder.js';
+import { commandName } from '../installation.ts';
+import { CommandError } from '../usage.ts';
+import type { KeyedNode } from './members.ts';
+import type { IssuedInvitation } from './operator-folder.ts';
 
 export type RevocationTarget = Omit<Revocation, 'atMs'>;
 

@@ -15,16 +15,16 @@ import { dayMs, parseJson } from '@starling/contract';
 import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
-import { makeFolder, writeFileAtomically } from '../files.js';
-import { signPolicy } from '../policy/applying.js';
-import { verifiedEntries } from '../signed-entries.js';
-import { CommandError } from '../usage.js';
-import { readIfPresent, readPemIfPresent } from './host-folder.js';
-import { formatInvitation, isTextList } from './invitation.js';
-import { makeInvitation } from './keyed-invitation.js';
-import type { InvitationOrder, OperatorFolder } from './operator-folder.js';
-import type { HostReport, RootStep } from './root-steps.js';
-import { hostOfDestination } from './seeds.js';
+import { makeFolder, writeFileAtomically } from '../files.ts';
+import { signPolicy } from '../policy/applying.ts';
+import { verifiedEntries } from '../signed-entries.ts';
+import { CommandError } from '../usage.ts';
+import { readIfPresent, readPemIfPresent } from './host-folder.ts';
+import { formatInvitation, isTextList } from './invitation.ts';
+import { makeInvitation } from './keyed-invitation.ts';
+import type { InvitationOrder, OperatorFolder } from './operator-folder.ts';
+import type { HostReport, RootStep } from './root-steps.ts';
+import { hostOfDestination } from './seeds.ts';
 
 export interface KnownHost {
   readonly name: string;

@@ -9,12 +9,12 @@ import { type PolicyResponse, soleUriOf } from '@starling/contract';
 import { policyKind } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
-import type { ApiClient } from '../api-client.js';
-import { editTextFile } from '../edited-file.js';
-import { writeFileAtomically } from '../files.js';
-import { CommandError } from '../usage.js';
-import { type HostFolder, readPemIfPresent } from './host-folder.js';
-import { readSettingsIfPresent, updateSettingsFile } from './settings-file.js';
+import type { ApiClient } from '../api-client.ts';
+import { editTextFile } from '../edited-file.ts';
+import { writeFileAtomically } from '../files.ts';
+import { CommandError } from '../usage.ts';
+import { type HostFolder, readPemIfPresent } from './host-folder.ts';
+import { readSettingsIfPresent, updateSettingsFile } from './settings-file.ts';
 
 export type RootStep = { readonly name: string; readonly cluster: string } &
   /** The host trusts the new root (PEM) beside its present roots. */

@@ -3,11 +3,11 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { flagOf, variableOf } from '@starling/runtime';
-import { stopWhenPortsOpen } from '../compose/closed-ports.js';
-import { runServer } from '../run-server.js';
-import { CommandError, UsageError } from '../usage.js';
-import { HostFolder, type HostProgram } from './host-folder.js';
-import { describeDoubtfulLines, readSettingsIfPresent, withoutFileComments } from './settings-file.js';
+import { stopWhenPortsOpen } from '../compose/closed-ports.ts';
+import { runServer } from '../run-server.ts';
+import { CommandError, UsageError } from '../usage.ts';
+import { HostFolder, type HostProgram } from './host-folder.ts';
+import { describeDoubtfulLines, readSettingsIfPresent, withoutFileComments } from './settings-file.ts';
 
 /** The exit codes of a node that did not start: a resource in use, no permission, invalid settings. */
 const startFailureCodes: ReadonlySet<number> = new Set([69, 77, 78]);

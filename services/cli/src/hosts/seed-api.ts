@@ -5,10 +5,10 @@ import { type Answers, apiRoutes, compileValidator } from '@starling/contract';
 import { formatSpiffeId } from '@starling/gossip/format';
 import { readRoots } from '@starling/runtime/certificates';
 import { makeLeaf } from '@starling/network/issuance';
-import { readRoot } from '../authority/authority.js';
-import { seedsAsTargets } from './addresses.js';
-import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import type { OperatorFolder } from './operator-folder.js';
+import { readRoot } from '../authority/authority.ts';
+import { seedsAsTargets } from './addresses.ts';
+import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import type { OperatorFolder } from './operator-folder.ts';
 
 /** Requests a route that has no parameters. */
 export type Ask = <Id extends 'listNodes' | 'listReceivers'>(operationId: Id) => Promise<Answers[Id]>;

@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import { connect, type TLSSocket } from 'node:tls';
 import { isLoopbackName } from '@starling/contract';
-import type { SeedTarget } from './addresses.js';
-import type { ClientCertificate } from './host-folder.js';
+import type { SeedTarget } from './addresses.ts';
+import type { ClientCertificate } from './host-folder.ts';
 
 export interface SeedVerdict {
   /** `absent`: no node answers there. `accepted`: TLS succeeds in both directions. */

@@ -2,13 +2,13 @@
 import { listOf } from '@starling/contract';
 import { seedListCodec, seedsKind } from '@starling/telemetry/members/seeds/record';
 import { parseSeed } from '@starling/runtime';
-import { ApiClient } from '../api-client.js';
-import { useGateway } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { readSavedGateway } from '../saved-gateway.js';
-import { verifiedEntries } from '../signed-entries.js';
-import { listenAddressOf } from './addresses.js';
-import type { OperatorFolder } from './operator-folder.js';
+import { ApiClient } from '../api-client.ts';
+import { useGateway } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { readSavedGateway } from '../saved-gateway.ts';
+import { verifiedEntries } from '../signed-entries.ts';
+import { listenAddressOf } from './addresses.ts';
+import type { OperatorFolder } from './operator-folder.ts';
 
 const maxStandIns = 3;
 

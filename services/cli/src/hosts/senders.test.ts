@@ -6,12 +6,12 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { runInProcess } from '../../../../test/support/command-in-process.js';
-import { serveForTest } from '../../../../test/support/receiver-imitations.js';
-import { saveGateway } from '../saved-gateway.js';
-import { HostFolder } from './host-folder.js';
-import { OperatorFolder } from './operator-folder.js';
-import { askNetworkForSenders, defaultReceivers, describeCostOfLeaving } from './senders.js';
+import { runInProcess } from '../../../../test/support/command-in-process.ts';
+import { serveForTest } from '../../../../test/support/receiver-imitations.ts';
+import { saveGateway } from '../saved-gateway.ts';
+import { HostFolder } from './host-folder.ts';
+import { OperatorFolder } from './operator-folder.ts';
+import { askNetworkForSenders, defaultReceivers, describeCostOfLeaving } from './senders.ts';
 
 const address = 'https://ntfy.sh/secret';
 

@@ -1,12 +1,12 @@
 /** Learns from the running network which hosts send notifications, and decides whether an invited host joins them. */
 import { listOf, printable } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import { useGateway } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { readSavedGateway } from '../saved-gateway.js';
-import type { OperatorFolder } from './operator-folder.js';
-import { invitedSenders, savedReceivers, wantedSenders } from './receivers.js';
-import { type Ask, openSeedApis, seedApiUrls } from './seed-api.js';
+import { ApiClient } from '../api-client.ts';
+import { useGateway } from '../gateway-client.ts';
+import { commandName } from '../installation.ts';
+import { readSavedGateway } from '../saved-gateway.ts';
+import type { OperatorFolder } from './operator-folder.ts';
+import { invitedSenders, savedReceivers, wantedSenders } from './receivers.ts';
+import { type Ask, openSeedApis, seedApiUrls } from './seed-api.ts';
 
 export interface NetworkSenders {
   /** The name of the node that has answered. */

@@ -1,7 +1,7 @@
 /** Files with one `NAME=value` per line, as systemd reads them with `EnvironmentFile`. */
 import { existsSync } from 'node:fs';
 import { assignment, readSettingsFile, readSettingsText, splitValue, type Variables } from '@starling/runtime';
-import { CommandError } from '../usage.js';
+import { CommandError } from '../usage.ts';
 
 export type { Variables };
 

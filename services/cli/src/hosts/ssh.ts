@@ -4,8 +4,8 @@ import { createPublicKey } from 'node:crypto';
 import { promisify } from 'node:util';
 import { printable } from '@starling/contract';
 import { leafKeyType } from '@starling/runtime/certificates';
-import { CommandError, commandExitCodes } from '../usage.js';
-import { HostFolder } from './host-folder.js';
+import { CommandError, commandExitCodes } from '../usage.ts';
+import { HostFolder } from './host-folder.ts';
 
 const exitCodes = { noSudo: 125, notFound: 127, sshFailed: 255 } as const;
 /** `join` prints this after the name of the host, once the host has all its files. */

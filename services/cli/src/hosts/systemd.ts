@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readOptionalTextFile } from '@starling/runtime';
-import { makeFolder, writeFileAtomically } from '../files.js';
-import { packageRoot } from '../installation.js';
-import { CommandError } from '../usage.js';
-import { type HostProgram, systemMetricsFolder } from './host-folder.js';
+import { makeFolder, writeFileAtomically } from '../files.ts';
+import { packageRoot } from '../installation.ts';
+import { CommandError } from '../usage.ts';
+import { type HostProgram, systemMetricsFolder } from './host-folder.ts';
 
 /** Where the Debian package installs the program. It brings the units too. */
 const debianRoot = '/usr/lib/starling';

@@ -1,10 +1,10 @@
 /** The token of a host's gateway. Sessions and sign-in links are signed with the token, so a new token ends all of them. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync, statSync, chownSync } from 'node:fs';
-import { isReadable, makeFolder, writeFileAtomically } from '../files.js';
-import { readSecretFile, tokenPattern } from '../proxy-login.js';
-import type { SavedGateway } from '../saved-gateway.js';
-import type { HostFolder } from './host-folder.js';
+import { isReadable, makeFolder, writeFileAtomically } from '../files.ts';
+import { readSecretFile, tokenPattern } from '../proxy-login.ts';
+import type { SavedGateway } from '../saved-gateway.ts';
+import type { HostFolder } from './host-folder.ts';
 
 /** Returns the content of a token file. */
 export function makeToken(): string {

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CommandError } from '../usage.js';
-import { spawnSsh } from './ssh.js';
+import { CommandError } from '../usage.ts';
+import { spawnSsh } from './ssh.ts';
 
 const readyLine = 'starling-tunnel-is-open';
 

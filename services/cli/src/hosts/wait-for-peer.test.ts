@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ApiClient } from '../api-client.js';
-import type { HostFolder } from './host-folder.js';
-import { waitForPeer } from './wait-for-peer.js';
+import { ApiClient } from '../api-client.ts';
+import type { HostFolder } from './host-folder.ts';
+import { waitForPeer } from './wait-for-peer.ts';
 
 it('a node whose unit has ended is not said to be still starting', async () => {
   const path = mkdtempSync(join(tmpdir(), 'starling-'));

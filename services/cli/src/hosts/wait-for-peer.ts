@@ -1,10 +1,10 @@
 /** The end of `join`: waits until the node has a peer, or says why it has none. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listOf, printable } from '@starling/contract';
-import { ApiClient } from '../api-client.js';
-import type { HostFolder } from './host-folder.js';
-import { seedTargetsOf } from './addresses.js';
-import { checkSeed } from './seed-check.js';
+import { ApiClient } from '../api-client.ts';
+import type { HostFolder } from './host-folder.ts';
+import { seedTargetsOf } from './addresses.ts';
+import { checkSeed } from './seed-check.ts';
 
 /** A node usually answers within seconds. A busy or emulated machine takes minutes, and its unit runs meanwhile. */
 const startMs = { usual: 20_000, longest: 600_000 } as const;

@@ -5,8 +5,8 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError } from '../usage.js';
-import { formatJobState, type JobState, parseJobState } from './job-state.js';
+import { UsageError } from '../usage.ts';
+import { formatJobState, type JobState, parseJobState } from './job-state.ts';
 
 const maxFileBytes = 16_384;
 const lockRetryMs = 20;

@@ -1,8 +1,8 @@
 /** Finds the folder in which the node of this host reads text files. */
 import { existsSync } from 'node:fs';
-import { isFileError } from '../files.js';
-import { HostFolder, systemMetricsFolder } from '../hosts/host-folder.js';
-import { CommandError } from '../usage.js';
+import { isFileError } from '../files.ts';
+import { HostFolder, systemMetricsFolder } from '../hosts/host-folder.ts';
+import { CommandError } from '../usage.ts';
 
 /** @throws CommandError */
 export function textFileFolderOf(dir: string | undefined): string {

@@ -1,8 +1,8 @@
 /** Reads the options of `starling job`. A mistake becomes a warning and switches off only its option, so the job is still watched. */
 import { parseArgs } from 'node:util';
 import { readDuration, suggestName } from '@starling/runtime';
-import { maxPeriodMs, parseSchedule, type Schedule } from './schedule.js';
-import type { TimeZone } from './time-zones.js';
+import { maxPeriodMs, parseSchedule, type Schedule } from './schedule.ts';
+import type { TimeZone } from './time-zones.ts';
 
 export const jobFlags = {
   every: { value: 'duration', help: 'the longest time between two runs' },

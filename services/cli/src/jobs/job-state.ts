@@ -1,8 +1,8 @@
 /** How the start and the end of a run change the state of a job, and the text of metrics in which the node reads that state. */
 import { dayMs } from '@starling/contract';
 import { ignoredOptionMetric, jobMetrics, type Liveness, openRunMetric } from '@starling/telemetry/measuring/job-runs';
-import type { JobOptions } from './job-options.js';
-import type { Schedule } from './schedule.js';
+import type { JobOptions } from './job-options.ts';
+import type { Schedule } from './schedule.ts';
 
 export interface OpenRun {
   /** The identity of the wrapper's process. */

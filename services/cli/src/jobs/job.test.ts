@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Liveness } from '@starling/telemetry/measuring/job-runs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { main } from '../main.js';
-import { JobFile } from './job-file.js';
-import { readJobCall } from './job-options.js';
-import { formatJobState, type JobState, parseJobState, withEnd, withStart } from './job-state.js';
-import { timeZoneOf } from './time-zones.js';
+import { main } from '../main.ts';
+import { JobFile } from './job-file.ts';
+import { readJobCall } from './job-options.ts';
+import { formatJobState, type JobState, parseJobState, withEnd, withStart } from './job-state.ts';
+import { timeZoneOf } from './time-zones.ts';
 
 describe('the command', () => {
   let folder: string;

@@ -5,8 +5,8 @@
  * fits several zones or no zone, as in a run by hand, the latest of the next runs counts.
  */
 import { Cron } from 'croner';
-import { type ClockPattern, parseCalendarEvent } from './calendar-event.js';
-import { isZoneName, type TimeZone, timeZoneOf } from './time-zones.js';
+import { type ClockPattern, parseCalendarEvent } from './calendar-event.ts';
+import { isZoneName, type TimeZone, timeZoneOf } from './time-zones.ts';
 
 /** Returns the Unix time by which the next run after `afterMs` starts. `startMs` is when the present run started. */
 export type Schedule = (afterMs: number, startMs: number) => number;

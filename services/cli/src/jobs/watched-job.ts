@@ -2,14 +2,14 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { printable } from '@starling/contract';
 import { identifyProcess, livenessOf, type ProcFiles } from '@starling/telemetry/measuring/job-runs';
-import { isFileError } from '../files.js';
-import { looksLikeInvitation } from '../hosts/invitation.js';
-import { JobFile } from './job-file.js';
-import { textFileFolderOf } from './job-folder.js';
-import { type JobCall, readJobCall } from './job-options.js';
-import { type JobState, withEnd, withStart } from './job-state.js';
-import { runCommand } from './run-command.js';
-import { candidateZones } from './time-zones.js';
+import { isFileError } from '../files.ts';
+import { looksLikeInvitation } from '../hosts/invitation.ts';
+import { JobFile } from './job-file.ts';
+import { textFileFolderOf } from './job-folder.ts';
+import { type JobCall, readJobCall } from './job-options.ts';
+import { type JobState, withEnd, withStart } from './job-state.ts';
+import { runCommand } from './run-command.ts';
+import { candidateZones } from './time-zones.ts';
 
 const proc: ProcFiles = {
   read: (path) => orEmpty(() => readFileSync(path, 'utf8')),

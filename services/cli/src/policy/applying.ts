@@ -12,17 +12,17 @@ import {
   policyEntryKey,
   policyKind,
 } from '@starling/monitor/policy';
-import type { ApiClient } from '../api-client.js';
-import type { Values } from '../command.js';
-import { gatewayFlags } from '../gateway-client.js';
-import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { awaitConfirmations, formatEntry, verifiedEntries } from '../signed-entries.js';
-import { jsonFlag, linePrinter } from '../terminal.js';
-import { confirm } from '../confirm.js';
-import { CommandError, commandExitCodes } from '../usage.js';
-import { describeDifference } from './difference.js';
-import { formatPolicyProgress, isAppliedEverywhere } from './progress.js';
-import { compareZoneRules } from './zone-rules.js';
+import type { ApiClient } from '../api-client.ts';
+import type { Values } from '../command.ts';
+import { gatewayFlags } from '../gateway-client.ts';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
+import { awaitConfirmations, formatEntry, verifiedEntries } from '../signed-entries.ts';
+import { jsonFlag, linePrinter } from '../terminal.ts';
+import { confirm } from '../confirm.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
+import { describeDifference } from './difference.ts';
+import { formatPolicyProgress, isAppliedEverywhere } from './progress.ts';
+import { compareZoneRules } from './zone-rules.ts';
 
 export const applyFlags = {
   'dry-run': { help: 'validate the policy and show the difference, but change nothing' },

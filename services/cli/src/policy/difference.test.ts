@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeDifference } from './difference.js';
+import { describeDifference } from './difference.ts';
 
 const textOf = (letters: string) => Array.from(letters, (letter) => `${letter}\n`).join('');
 

@@ -18,19 +18,19 @@ import {
   unpackPolicy,
 } from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
-import type { ApiClient } from '../api-client.js';
-import { clusterPaths } from '../cluster/cluster-paths.js';
-import { sendControlRequest } from '../cluster/control.js';
-import type { Values } from '../command.js';
-import { editTextFile } from '../edited-file.js';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { verifiedEntries } from '../signed-entries.js';
-import { linePrinter, printResult } from '../terminal.js';
-import { CommandError, commandExitCodes } from '../usage.js';
-import { applyFlags, applyPolicy, type PlannedPolicy, policyFileError } from './applying.js';
-import { describeDifference } from './difference.js';
-import { readPolicyFile } from './policy-file.js';
-import { planFile } from './removed-items.js';
+import type { ApiClient } from '../api-client.ts';
+import { clusterPaths } from '../cluster/cluster-paths.ts';
+import { sendControlRequest } from '../cluster/control.ts';
+import type { Values } from '../command.ts';
+import { editTextFile } from '../edited-file.ts';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { verifiedEntries } from '../signed-entries.ts';
+import { linePrinter, printResult } from '../terminal.ts';
+import { CommandError, commandExitCodes } from '../usage.ts';
+import { applyFlags, applyPolicy, type PlannedPolicy, policyFileError } from './applying.ts';
+import { describeDifference } from './difference.ts';
+import { readPolicyFile } from './policy-file.ts';
+import { planFile } from './removed-items.ts';
 
 export const editFlags = {
   file: { value: 'file', help: 'edit and apply this policy file; by default the policy in force is edited' },

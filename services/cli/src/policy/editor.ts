@@ -26,12 +26,12 @@ import {
   setRule,
 } from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
-import { editTextFile } from '../edited-file.js';
-import type { OperatorFolder } from '../hosts/operator-folder.js';
-import { CommandError } from '../usage.js';
-import { signPolicy, sizeErrorOf } from './applying.js';
-import { additionsOfEdit, signedPolicy } from './editing.js';
-import { readPolicyFile } from './policy-file.js';
+import { editTextFile } from '../edited-file.ts';
+import type { OperatorFolder } from '../hosts/operator-folder.ts';
+import { CommandError } from '../usage.ts';
+import { signPolicy, sizeErrorOf } from './applying.ts';
+import { additionsOfEdit, signedPolicy } from './editing.ts';
+import { readPolicyFile } from './policy-file.ts';
 
 /** Returns the signed policy, or null if the nodes read the change from a file. @throws CommandError */
 export type Editor = (request: EditorRequest) => Promise<string | null>;

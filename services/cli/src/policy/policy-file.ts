@@ -1,7 +1,7 @@
 import { printable } from '@starling/contract';
 import { maxPolicyBytes, type Policy, readPolicy } from '@starling/monitor/policy';
 import { decodeText, formatSize, readTextFile } from '@starling/runtime';
-import { CommandError } from '../usage.js';
+import { CommandError } from '../usage.ts';
 
 /** Reads a policy with the node's own reader, and accepts no error at all. @throws CommandError */
 export async function readPolicyFile(path: string): Promise<Policy> {

@@ -1,6 +1,6 @@
 import { readPolicy } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
-import { describeRemovedItems } from './removed-items.js';
+import { describeRemovedItems } from './removed-items.ts';
 
 const inForce = 'checks:\n  shop: http://shop\n  blog: http://blog\n';
 

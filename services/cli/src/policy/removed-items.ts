@@ -11,10 +11,10 @@ import {
   readPolicy,
   unpackPolicy,
 } from '@starling/monitor/policy';
-import { OperatorFolder } from '../hosts/operator-folder.js';
-import { verifiedEntries } from '../signed-entries.js';
-import { CommandError } from '../usage.js';
-import type { PlannedPolicy } from './applying.js';
+import { OperatorFolder } from '../hosts/operator-folder.ts';
+import { verifiedEntries } from '../signed-entries.ts';
+import { CommandError } from '../usage.ts';
+import type { PlannedPolicy } from './applying.ts';
 
 interface FileFlags {
   readonly force: boolean;

@@ -1,10 +1,10 @@
 /** `starling rules set` and `starling rules remove`: edit a rule of the policy, and apply the policy. */
 import { patternsOf, printable, readFilter, type RuleFields } from '@starling/contract';
 import { removeRule, setRule } from '@starling/monitor/policy';
-import { ApiClient } from '../api-client.js';
-import { defineCommand } from '../command.js';
-import { editFlags, editPolicy } from './editing.js';
-import { UsageError } from '../usage.js';
+import { ApiClient } from '../api-client.ts';
+import { defineCommand } from '../command.ts';
+import { editFlags, editPolicy } from './editing.ts';
+import { UsageError } from '../usage.ts';
 
 const name = { help: 'the name of the rule', required: true } as const;
 

@@ -1,6 +1,6 @@
 import { readPolicy, zoneRulesDigestOf } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
-import { describeZoneDifferences } from './zone-rules.js';
+import { describeZoneDifferences } from './zone-rules.ts';
 
 it('a sender that still has daylight saving time in a zone that has abolished it is named', async () => {
   const policy = await readPolicy(

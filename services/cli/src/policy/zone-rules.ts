@@ -1,7 +1,7 @@
 /** Finds the senders that would open a maintenance window at another time than this computer expects. */
 import { listOf } from '@starling/contract';
 import { type Policy, type PolicyStatus, zoneRulesDigestOf } from '@starling/monitor/policy';
-import type { ApiClient } from '../api-client.js';
+import type { ApiClient } from '../api-client.ts';
 
 /** Call it once the nodes have confirmed the policy. An absent sender is not compared. */
 export async function compareZoneRules(policy: Policy, api: ApiClient): Promise<string[]> {

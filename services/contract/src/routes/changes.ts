@@ -1,10 +1,10 @@
 /** The journal of changes, and the marks that deployment scripts add to it. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { change } from '../schemas/changes.js';
-import { asOf } from '../schemas/network.js';
-import { selectedSeries } from '../schemas/selected-series.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { change } from '../schemas/changes.ts';
+import { asOf } from '../schemas/network.ts';
+import { selectedSeries } from '../schemas/selected-series.ts';
 
 const response = object({
   asOf,

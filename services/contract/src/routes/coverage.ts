@@ -1,7 +1,7 @@
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { asOf } from '../schemas/network.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { asOf } from '../schemas/network.ts';
 
 const proposedCheck = object({ name: { type: 'string' }, url: { type: 'string' } });
 

@@ -1,8 +1,8 @@
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { asOf } from '../schemas/network.js';
-import { nodeId } from '../schemas/node.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { asOf } from '../schemas/network.ts';
+import { nodeId } from '../schemas/node.ts';
 
 const expectation = object({
   id: { type: 'string', description: 'Kind and name, such as `port:443`' },

@@ -1,8 +1,8 @@
 /** The graph of what needs what, by which findings are grouped under their cause. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { asOf } from '../schemas/network.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { asOf } from '../schemas/network.ts';
 
 const subject = object({
   id: { type: 'string', description: '`TYPE/NODE/NAME`, as in `about` of a finding' },

@@ -1,8 +1,8 @@
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { incident } from '../schemas/incident.js';
-import { asOf } from '../schemas/network.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { incident } from '../schemas/incident.ts';
+import { asOf } from '../schemas/network.ts';
 
 export const listIncidents = {
   method: 'GET',

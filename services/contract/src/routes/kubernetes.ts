@@ -1,7 +1,7 @@
 /** What the answering node reads from the Kubernetes API on request. These answers are not gossiped, and not signed. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
 
 const labels = { type: 'object', additionalProperties: { type: 'string' } } as const;
 

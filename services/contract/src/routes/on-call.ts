@@ -1,8 +1,8 @@
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { finding } from '../schemas/finding.js';
-import { asOf } from '../schemas/network.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { finding } from '../schemas/finding.ts';
+import { asOf } from '../schemas/network.ts';
 
 const texts = { type: 'array', items: { type: 'string' } } as const;
 

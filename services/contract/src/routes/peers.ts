@@ -1,6 +1,6 @@
-import type { ApiRoute } from '../api-route.js';
-import { paths } from '../paths.js';
-import { peersResponse } from '../schemas/peers.js';
+import type { ApiRoute } from '../api-route.ts';
+import { paths } from '../paths.ts';
+import { peersResponse } from '../schemas/peers.ts';
 
 export const listPeers = {
   method: 'GET',

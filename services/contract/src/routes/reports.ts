@@ -1,10 +1,10 @@
 /** The report of an incident, and the notes that people add to it. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { incident } from '../schemas/incident.js';
-import { asOf } from '../schemas/network.js';
-import { selectedSeries } from '../schemas/selected-series.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { incident } from '../schemas/incident.ts';
+import { asOf } from '../schemas/network.ts';
+import { selectedSeries } from '../schemas/selected-series.ts';
 
 const time = { type: 'string', format: 'date-time' } as const;
 const texts = { type: 'array', items: { type: 'string' } } as const;

@@ -1,10 +1,10 @@
 /** The series that each node keeps of its own machine, services and sites. The answering node asks the other nodes. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { queries } from '../queries.js';
-import { asOf } from '../schemas/network.js';
-import { nodeId } from '../schemas/node.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { queries } from '../queries.ts';
+import { asOf } from '../schemas/network.ts';
+import { nodeId } from '../schemas/node.ts';
 
 const unanswered = object({
   node: nodeId,

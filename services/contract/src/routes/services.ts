@@ -1,9 +1,9 @@
 /** The list of everything that runs, and the containers and systemd services of all hosts. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { asOf } from '../schemas/network.js';
-import { nodeId } from '../schemas/node.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { asOf } from '../schemas/network.ts';
+import { nodeId } from '../schemas/node.ts';
 
 const service = object({
   unit: { type: 'string', description: 'Such as `container shop/db` or `nginx.service`' },

@@ -1,8 +1,8 @@
 /** What happened in a span of time, in one list. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from '../api-route.js';
-import { object } from '../object-schema.js';
-import { asOf } from '../schemas/network.js';
+import type { ApiRoute } from '../api-route.ts';
+import { object } from '../object-schema.ts';
+import { asOf } from '../schemas/network.ts';
 
 const time = { type: 'string', format: 'date-time' } as const;
 

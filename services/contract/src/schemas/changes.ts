@@ -1,6 +1,6 @@
 /** Changes of machines, such as upgrades and restarts, and the marks that people add. */
-import { object } from '../object-schema.js';
-import { nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { nodeId } from './node.ts';
 
 export const change = object(
   {

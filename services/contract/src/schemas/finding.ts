@@ -1,10 +1,10 @@
 /** Something that is wrong. The node computes findings; page, command line, notifications and alerts only present them. */
-import { object } from '../object-schema.js';
-import { change, sharedFact } from './changes.js';
-import { harm, lead } from './leads.js';
-import { nodeId } from './node.js';
-import { statement } from './statement.js';
-import { person } from '../person.js';
+import { object } from '../object-schema.ts';
+import { change, sharedFact } from './changes.ts';
+import { harm, lead } from './leads.ts';
+import { nodeId } from './node.ts';
+import { statement } from './statement.ts';
+import { person } from '../person.ts';
 
 const withdrawal = object({
   time: { type: 'string', format: 'date-time' },

@@ -1,8 +1,8 @@
 /** JSON Schemas of what the gateway itself sends. */
-import { object } from '../object-schema.js';
-import { finding } from './finding.js';
-import { nodeId } from './node.js';
-import { peer } from './peers.js';
+import { object } from '../object-schema.ts';
+import { finding } from './finding.ts';
+import { nodeId } from './node.ts';
+import { peer } from './peers.ts';
 
 /** Whether the gateway reaches the node that it shows. */
 export const upstreamStatus = object({

@@ -1,7 +1,7 @@
 /** The past of the network: values and events. */
-import { object } from '../object-schema.js';
-import { asOf } from './network.js';
-import { metricDefinitions, node, nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { asOf } from './network.ts';
+import { metricDefinitions, node, nodeId } from './node.ts';
 
 const ratesAreGauges = 'A counter is given by its rate, so it is a gauge in its unit per second';
 

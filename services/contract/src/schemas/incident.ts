@@ -1,6 +1,6 @@
 /** An incident is a finding with a start and an end. The field `finding` has the finding at its worst. */
-import { object } from '../object-schema.js';
-import { acknowledgement, finding } from './finding.js';
+import { object } from '../object-schema.ts';
+import { acknowledgement, finding } from './finding.ts';
 
 export const incident = object(
   {

@@ -1,7 +1,7 @@
 /** The harm with which a message begins, and the leads that follow the harm if no cause was witnessed. */
-import { object } from '../object-schema.js';
-import { change } from './changes.js';
-import { statement } from './statement.js';
+import { object } from '../object-schema.ts';
+import { change } from './changes.ts';
+import { statement } from './statement.ts';
 
 export const harm = object(
   {

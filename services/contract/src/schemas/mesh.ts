@@ -1,8 +1,8 @@
 /** Loss and round trip between the nodes, as they measure them. */
-import { object } from '../object-schema.js';
-import { findingList } from './finding.js';
-import { asOf } from './network.js';
-import { nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { findingList } from './finding.ts';
+import { asOf } from './network.ts';
+import { nodeId } from './node.ts';
 
 const figures = {
   lossRatio: {

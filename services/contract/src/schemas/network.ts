@@ -1,7 +1,7 @@
 /** The network, as the answering node sees it. */
-import { object } from '../object-schema.js';
-import { findingList } from './finding.js';
-import { metricDefinitions, metricInfo, node, nodeDetail, nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { findingList } from './finding.ts';
+import { metricDefinitions, metricInfo, node, nodeDetail, nodeId } from './node.ts';
 
 export const asOf = {
   ...object(

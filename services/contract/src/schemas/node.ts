@@ -1,5 +1,5 @@
 /** One node, as the answering node sees it. */
-import { object } from '../object-schema.js';
+import { object } from '../object-schema.ts';
 
 export const nodeId = {
   type: 'string',

@@ -1,5 +1,5 @@
-import { object } from '../object-schema.js';
-import { asOf } from './network.js';
+import { object } from '../object-schema.ts';
+import { asOf } from './network.ts';
 
 export const notificationTestResponse = object({
   asOf,

@@ -1,7 +1,7 @@
 /** The records of one node: signed, and decoded. */
-import { object } from '../object-schema.js';
-import { asOf } from './network.js';
-import { nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { asOf } from './network.ts';
+import { nodeId } from './node.ts';
 
 export const signedBundle = object(
   {

@@ -1,6 +1,6 @@
-import { object } from '../object-schema.js';
-import { asOf } from './network.js';
-import { nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { asOf } from './network.ts';
+import { nodeId } from './node.ts';
 
 export const revocationsResponse = object({
   asOf,

@@ -1,7 +1,7 @@
 /** The rules of one node, and what they match. */
-import { object } from '../object-schema.js';
-import { asOf } from './network.js';
-import { nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { asOf } from './network.ts';
+import { nodeId } from './node.ts';
 
 export const ruleInfo = object({
   name: { type: 'string' },

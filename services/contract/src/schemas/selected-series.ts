@@ -1,5 +1,5 @@
 /** A chart that a node has selected for a service or an incident. */
-import { object } from '../object-schema.js';
+import { object } from '../object-schema.ts';
 
 const parameter = { type: 'string', description: 'A parameter of `/v1/series/values`; may be empty' } as const;
 

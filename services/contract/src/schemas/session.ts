@@ -1,5 +1,5 @@
-import { object } from '../object-schema.js';
-import { person } from '../person.js';
+import { object } from '../object-schema.ts';
+import { person } from '../person.ts';
 
 /** Gateway only: whether it asks for a token, and whether this client has shown it. */
 export const session = object(

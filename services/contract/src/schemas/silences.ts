@@ -1,7 +1,7 @@
-import { object } from '../object-schema.js';
-import { person } from '../person.js';
-import { asOf } from './network.js';
-import { nodeId } from './node.js';
+import { object } from '../object-schema.ts';
+import { person } from '../person.ts';
+import { asOf } from './network.ts';
+import { nodeId } from './node.ts';
 
 const silenceFields = {
   id: { type: 'string' },

@@ -1,5 +1,5 @@
 /** The parts from which every sentence about a finding is put together. ../statement.ts joins them. */
-import { object } from '../object-schema.js';
+import { object } from '../object-schema.ts';
 
 const words = (description: string) => ({ type: 'string', description }) as const;
 

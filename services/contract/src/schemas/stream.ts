@@ -1,10 +1,10 @@
 /** The messages that a node sends on its stream. */
-import { object } from '../object-schema.js';
-import { findingList } from './finding.js';
-import { timelineEvent } from './history.js';
-import { agreement, asOf, rejectionCounts } from './network.js';
-import { metricDefinitions, nodeId, nodeState, optionalNodeProperties } from './node.js';
-import { peer } from './peers.js';
+import { object } from '../object-schema.ts';
+import { findingList } from './finding.ts';
+import { timelineEvent } from './history.ts';
+import { agreement, asOf, rejectionCounts } from './network.ts';
+import { metricDefinitions, nodeId, nodeState, optionalNodeProperties } from './node.ts';
+import { peer } from './peers.ts';
 
 const frame = {
   asOf,

@@ -8,9 +8,9 @@ import {
   sampleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredential, toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredential, toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
 
 const peer = toyKey(1, 1);
 const other = toyKey(1, 2);

@@ -12,10 +12,10 @@ import {
   sampleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toySign } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import { appendSignature, encodeBundle, kinds, signingInputOfUnsignedBundle } from '../format/bundle.js';
+} from '../../../../test/support/core-rig.ts';
+import { toySign } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import { appendSignature, encodeBundle, kinds, signingInputOfUnsignedBundle } from '../format/bundle.ts';
 
 const peer = toyKey(1, 1);
 const other = toyKey(1, 2);

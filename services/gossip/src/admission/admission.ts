@@ -12,18 +12,18 @@ import {
   signatureOfBundle,
   signaturePrefix,
   signingInputOfBundle,
-} from '../format/bundle.js';
-import { equalBytes, type NodeId, toHex } from '../format/bytes.js';
-import type { CredentialVerdict } from '../format/credential.js';
-import { protocolViolations, type RejectionReason } from '../format/rejection-reason.js';
-import { limits, type ReportedLimit } from '../limits.js';
-import type { MemberState } from '../output.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import { mergeBundle, supersedingKinds } from '../state/merge.js';
-import type { Origin, VerifiedCredential } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import type { PeerConnection } from '../state/peers.js';
+} from '../format/bundle.ts';
+import { equalBytes, type NodeId, toHex } from '../format/bytes.ts';
+import type { CredentialVerdict } from '../format/credential.ts';
+import { protocolViolations, type RejectionReason } from '../format/rejection-reason.ts';
+import { limits, type ReportedLimit } from '../limits.ts';
+import type { MemberState } from '../output.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import { mergeBundle, supersedingKinds } from '../state/merge.ts';
+import type { Origin, VerifiedCredential } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import type { PeerConnection } from '../state/peers.ts';
 import {
   type BundleArrival,
   findRejectionReason,
@@ -37,10 +37,10 @@ import {
   plausibleAgeMs,
   uncappedAgeMs,
   type ReceivedBundle,
-} from './bundle-checks.js';
-import type { CredentialRegistry } from './credential-registry.js';
-import { chargeProgram, isLimitedAsProgram } from './program-limits.js';
-import { exceedsProgramRights } from './program-rights.js';
+} from './bundle-checks.ts';
+import type { CredentialRegistry } from './credential-registry.ts';
+import { chargeProgram, isLimitedAsProgram } from './program-limits.ts';
+import { exceedsProgramRights } from './program-rights.ts';
 
 const empty: readonly number[] = [];
 

@@ -1,14 +1,14 @@
 /** The checks of PROTOCOL 5.2 that need neither a signature nor a verdict on a credential, in its order. */
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import { equalBytes } from '../format/bytes.js';
-import type { RejectionReason } from '../format/rejection-reason.js';
-import { aliveForMs, limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import { limitRejection, supersedingKinds } from '../state/merge.js';
-import type { Origin } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import type { PeerConnection } from '../state/peers.js';
-import { exceedsProgramLimit, isLimitedAsProgram } from './program-limits.js';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import { equalBytes } from '../format/bytes.ts';
+import type { RejectionReason } from '../format/rejection-reason.ts';
+import { aliveForMs, limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import { limitRejection, supersedingKinds } from '../state/merge.ts';
+import type { Origin } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { exceedsProgramLimit, isLimitedAsProgram } from './program-limits.ts';
 
 export interface BundleArrival {
   readonly bytes: Uint8Array;

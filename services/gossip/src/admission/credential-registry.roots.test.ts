@@ -7,10 +7,10 @@ import {
   firstBundleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import type { BundleRecord } from '../format/bundle.js';
-import type { CredentialFacts } from '../format/credential.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import type { BundleRecord } from '../format/bundle.ts';
+import type { CredentialFacts } from '../format/credential.ts';
 
 const [first, second] = [toyKey(15, 1), toyKey(15, 2)];
 

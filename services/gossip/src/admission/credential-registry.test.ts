@@ -9,11 +9,11 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import { peerCloseCodes } from '../membership/connection-manager.js';
-import type { CredentialFacts } from '../format/credential.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import { peerCloseCodes } from '../membership/connection-manager.ts';
+import type { CredentialFacts } from '../format/credential.ts';
 
 const [first, second] = [toyKey(15, 1), toyKey(15, 2)];
 const leaf = new Uint8Array(32).fill(3);

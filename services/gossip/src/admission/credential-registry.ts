@@ -3,13 +3,13 @@
  * Of each origin the credential that expires last is kept (PROTOCOL 5.8), and all are verified again when the trusted roots
  * change (PROTOCOL 5.9). A leaf is identified by its `leafTbsFingerprint` (PROTOCOL 3.6).
  */
-import { equalBytes, type NodeId, toHex } from '../format/bytes.js';
-import type { CredentialFacts, CredentialVerdict } from '../format/credential.js';
-import { kinds } from '../format/bundle.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { Origin, VerifiedCredential } from '../state/origin.js';
+import { equalBytes, type NodeId, toHex } from '../format/bytes.ts';
+import type { CredentialFacts, CredentialVerdict } from '../format/credential.ts';
+import { kinds } from '../format/bundle.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin, VerifiedCredential } from '../state/origin.ts';
 
 /** A leaf whose last connection ended at `atMs`, on the monotonic clock. */
 interface RecentLeaf {

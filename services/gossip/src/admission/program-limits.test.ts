@@ -7,9 +7,9 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { topicChangesKind, topicsKind } from '../format/topics.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { topicChangesKind, topicsKind } from '../format/topics.ts';
+import { limits } from '../limits.ts';
 
 const keys = Array.from({ length: 40 }, (_, index) => toyKey(1, 2 + index));
 const [first, second] = keys as [ToyKey, ToyKey];

@@ -2,14 +2,14 @@
  * The rate limits of programs. Events and changed values share one budget (PROTOCOL 5.15). For its other bundles, each program
  * has an allowance of its own, which also covers the values of a program of 0.9.0 (PROTOCOL 5.16).
  */
-import type { DecodedBundle } from '../format/bundle.js';
-import { isProgramData } from '../format/events.js';
-import { isProgramCertificate } from '../format/spiffe-id.js';
-import { topicsKind } from '../format/topics.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import { costMsOf, ProgramAccount } from '../state/program-budget.js';
+import type { DecodedBundle } from '../format/bundle.ts';
+import { isProgramData } from '../format/events.ts';
+import { isProgramCertificate } from '../format/spiffe-id.ts';
+import { topicsKind } from '../format/topics.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import { costMsOf, ProgramAccount } from '../state/program-budget.ts';
 
 /** Repairs may fill only this part of a limit, so that the new bundles of an honest sender still fit. */
 const maxRepairUsage = 0.5;

@@ -7,11 +7,11 @@ import {
   firstBundleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { type BundleRecord, kinds } from '../format/bundle.js';
-import { encodeBundleReferences } from '../format/node-lists.js';
-import { isProgramCertificate } from '../format/spiffe-id.js';
-import { topicsKind } from '../format/topics.js';
+} from '../../../../test/support/core-rig.ts';
+import { type BundleRecord, kinds } from '../format/bundle.ts';
+import { encodeBundleReferences } from '../format/node-lists.ts';
+import { isProgramCertificate } from '../format/spiffe-id.ts';
+import { topicsKind } from '../format/topics.ts';
 
 const program = toyKey(1, 2);
 const machine = toyKey(1, 3);

@@ -1,14 +1,14 @@
 /** What the holder of a program certificate may publish (PROTOCOL 3.8). */
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import type { CredentialFacts } from '../format/credential.js';
-import { decodeDescriptor } from '../format/descriptor.js';
-import { eventsKind } from '../format/events.js';
-import { isProgram } from '../format/member-mode.js';
-import { revocationEntries, revocationsApplied } from '../format/revocations.js';
-import { seedEntries } from '../format/seed-list.js';
-import { isProgramCertificate } from '../format/spiffe-id.js';
-import { topicChangesKind, topicsKind } from '../format/topics.js';
-import { traceKindNumber } from '../format/trace.js';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import { decodeDescriptor } from '../format/descriptor.ts';
+import { eventsKind } from '../format/events.ts';
+import { isProgram } from '../format/member-mode.ts';
+import { revocationEntries, revocationsApplied } from '../format/revocations.ts';
+import { seedEntries } from '../format/seed-list.ts';
+import { isProgramCertificate } from '../format/spiffe-id.ts';
+import { topicChangesKind, topicsKind } from '../format/topics.ts';
+import { traceKindNumber } from '../format/trace.ts';
 
 /** A kind that is added later is closed to programs until it is listed here. Only an operator can sign revocations and seeds. */
 const programKinds: ReadonlySet<number> = new Set([

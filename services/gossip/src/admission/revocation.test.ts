@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { bundleOf, CoreRig, firstBundleOf } from '../../../../test/support/core-rig.js';
-import { toyKey } from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import { encodeBundleReferences } from '../format/node-lists.js';
+import { bundleOf, CoreRig, firstBundleOf } from '../../../../test/support/core-rig.ts';
+import { toyKey } from '../../../../test/support/core-rig.ts';
+import { kinds } from '../format/bundle.ts';
+import { encodeBundleReferences } from '../format/node-lists.ts';
 
 const [relay, stolen, other] = [1, 2, 3].map((n) => toyKey(1, n)) as [ToyKey, ToyKey, ToyKey];
 type ToyKey = ReturnType<typeof toyKey>;

@@ -5,8 +5,8 @@
  * slowed node answers with a sample whose lifetime is too short for a roll call, and then rests until that sample's
  * successor is due (PROTOCOL 8.19). A node that has missed the answer gets it by a graft.
  */
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
 
 export class AnswerPlanner {
   readonly #context: Context;

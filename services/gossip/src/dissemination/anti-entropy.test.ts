@@ -7,11 +7,11 @@ import {
   firstBundleOf,
   retirementRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
-import { compareBytes } from '../format/bytes.js';
-import type { Digest } from '../format/message.js';
-import { nextPrefix } from './anti-entropy.js';
+} from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
+import { compareBytes } from '../format/bytes.ts';
+import type { Digest } from '../format/message.ts';
+import { nextPrefix } from './anti-entropy.ts';
 
 const last = new Uint8Array(8).fill(0xff);
 const digestsTo = (rig: CoreRig, connection: number) =>

@@ -3,21 +3,21 @@
  * sends the bundles that the other lacks. This repairs what the broadcast tree did not deliver: losses, partitions, late
  * joiners.
  */
-import { isPresentKind, kinds } from '../format/bundle.js';
-import { compareBytes, fromHex, toHex } from '../format/bytes.js';
-import { protocolCapabilities } from '../format/capabilities.js';
-import { prefixBytes } from '../format/codec.js';
-import { isRetirement } from '../format/farewell.js';
-import type { BundleId, Digest, DigestEntry, DigestReply } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import { type StoredBundle, totalBytes } from '../state/stored-bundle.js';
-import type { OriginTable } from '../state/origins.js';
-import type { PeerConnection } from '../state/peers.js';
-import { pick, randomBetween, randomBytes } from '../state/random.js';
-import { TokenBucket } from '../state/token-bucket.js';
-import type { Outbox } from './outbox.js';
+import { isPresentKind, kinds } from '../format/bundle.ts';
+import { compareBytes, fromHex, toHex } from '../format/bytes.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import { prefixBytes } from '../format/codec.ts';
+import { isRetirement } from '../format/farewell.ts';
+import type { BundleId, Digest, DigestEntry, DigestReply } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import { type StoredBundle, totalBytes } from '../state/stored-bundle.ts';
+import type { OriginTable } from '../state/origins.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { pick, randomBetween, randomBytes } from '../state/random.ts';
+import { TokenBucket } from '../state/token-bucket.ts';
+import type { Outbox } from './outbox.ts';
 
 const minPrefix = new Uint8Array(prefixBytes);
 const maxPrefix = new Uint8Array(prefixBytes).fill(0xff);

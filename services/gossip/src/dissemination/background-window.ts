@@ -2,8 +2,8 @@
  * Tells when a message of low priority may leave: only while the transport has little for the peer (PROTOCOL 7.11). The
  * transports send a peer's messages in order, so a heartbeat or an urgent record then waits for little.
  */
-import { limits } from '../limits.js';
-import type { PeerConnection } from '../state/peers.js';
+import { limits } from '../limits.ts';
+import type { PeerConnection } from '../state/peers.ts';
 
 /** Returns the bytes of low priority that the transport may not have sent yet. Infinity means that the peer is busy. */
 export function unsentBackgroundBytes(peer: PeerConnection): number {

@@ -9,8 +9,8 @@ import {
   prefix,
   sampleOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
 
 describe('an IHAVE', () => {
   const iHave = (sequence: number, hops = 1) => ({ prefix, incarnation: 1, sequence, hops });

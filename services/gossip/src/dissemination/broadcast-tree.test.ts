@@ -9,9 +9,9 @@ import {
   prefix,
   sampleOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { encodeBatch, eventsKind } from '../format/events.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { encodeBatch, eventsKind } from '../format/events.ts';
+import { limits } from '../limits.ts';
 
 describe('a bundle', () => {
   it('of an unknown origin is pushed to all peers but its sender', () => {

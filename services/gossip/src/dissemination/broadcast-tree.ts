@@ -3,21 +3,21 @@
  * shared (PROTOCOL 7.5). Eager peers get bundles pushed; lazy peers get IHAVE announcements. A duplicate prunes the link that
  * delivered it, and a bundle that was announced but does not arrive is fetched by a graft, which makes the link eager again.
  */
-import type { BundleArrival } from '../admission/bundle-checks.js';
-import { isTooBusyForRepair } from '../admission/program-limits.js';
-import { toHex } from '../format/bytes.js';
-import { kinds } from '../format/bundle.js';
-import { isProgramData } from '../format/events.js';
-import type { BundleId, IHave } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { MemberState } from '../output.js';
-import type { Context } from '../state/context.js';
-import { noPeers, type Origin } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import type { PeerConnection } from '../state/peers.js';
-import { pickMany } from '../state/random.js';
-import type { Outbox } from './outbox.js';
-import type { ProgramQueue } from './program-queue.js';
+import type { BundleArrival } from '../admission/bundle-checks.ts';
+import { isTooBusyForRepair } from '../admission/program-limits.ts';
+import { toHex } from '../format/bytes.ts';
+import { kinds } from '../format/bundle.ts';
+import { isProgramData } from '../format/events.ts';
+import type { BundleId, IHave } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { MemberState } from '../output.ts';
+import type { Context } from '../state/context.ts';
+import { noPeers, type Origin } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { pickMany } from '../state/random.ts';
+import type { Outbox } from './outbox.ts';
+import type { ProgramQueue } from './program-queue.ts';
 
 /** Size of an empty IHAVE message, and maximum size of one entry. */
 const announceOverheadBytes = 1;

@@ -1,7 +1,7 @@
 /** Numbers and encodes the bundles of this node, and has the driver sign them (PROTOCOL 4.1). */
-import { appendSignature, type BundleRecord, encodeBundle, signingInputOfUnsignedBundle } from '../format/bundle.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
+import { appendSignature, type BundleRecord, encodeBundle, signingInputOfUnsignedBundle } from '../format/bundle.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
 
 export class BundleSigner {
   /** When the next sample will be published at the latest; infinite while there are no samples. */

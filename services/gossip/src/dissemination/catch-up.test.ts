@@ -6,11 +6,11 @@ import {
   messagesOfType,
   sampleOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { decodeBundle, kinds } from '../format/bundle.js';
-import { encodeCapabilities } from '../format/capabilities.js';
-import { limits } from '../limits.js';
-import { nextPrefix } from './anti-entropy.js';
+} from '../../../../test/support/core-rig.ts';
+import { decodeBundle, kinds } from '../format/bundle.ts';
+import { encodeCapabilities } from '../format/capabilities.ts';
+import { limits } from '../limits.ts';
+import { nextPrefix } from './anti-entropy.ts';
 
 const origin = toyKey(8, 0);
 const prefix = origin.publicKey.subarray(0, 8);

@@ -2,11 +2,11 @@
  * Holds the bundles of an unknown origin until the one with its credential is admitted (PROTOCOL 9.9). An answer has them all,
  * but they arrive and are verified in any order. If the newer ones were dropped, the old one alone would look like a failure.
  */
-import type { BundleArrival } from '../admission/bundle-checks.js';
-import { decodeBundle, kinds, originOffset, peekBundle } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
+import type { BundleArrival } from '../admission/bundle-checks.ts';
+import { decodeBundle, kinds, originOffset, peekBundle } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
 
 interface HeldBundle {
   readonly arrival: BundleArrival;

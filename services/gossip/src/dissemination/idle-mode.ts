@@ -8,14 +8,14 @@
  * - While somebody reads the network, or after its own conditions have changed, the node is live: it measures often,
  *   and sends these samples only to the readers (live-samples.ts).
  */
-import { kinds } from '../format/bundle.js';
-import { protocolCapabilities } from '../format/capabilities.js';
-import { isProgramData } from '../format/events.js';
-import { limits } from '../limits.js';
-import type { MemberState } from '../output.js';
-import type { Context } from '../state/context.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import type { LiveSamples } from './live-samples.js';
+import { kinds } from '../format/bundle.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import { isProgramData } from '../format/events.ts';
+import { limits } from '../limits.ts';
+import type { MemberState } from '../output.ts';
+import type { Context } from '../state/context.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import type { LiveSamples } from './live-samples.ts';
 
 export class IdleMode {
   readonly #context: Context;

@@ -11,11 +11,11 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
-import { decodeWatched, encodeWatched } from '../format/watched.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { kinds } from '../format/bundle.ts';
+import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.ts';
+import { decodeWatched, encodeWatched } from '../format/watched.ts';
+import { limits } from '../limits.ts';
 
 const [left, right, far] = [1, 2, 3].map((i) => toyKey(21, i)) as [ToyKey, ToyKey, ToyKey];
 const allCapabilities: string[] = Object.values(protocolCapabilities);

@@ -6,7 +6,7 @@
  * keeps the newest live sample of each origin beside the stored bundles. Failure detection, anti-entropy and the
  * broadcast trees never see it, so all nodes still base their decisions on the same bundles.
  */
-import { plausibleAgeMs } from '../admission/bundle-checks.js';
+import { plausibleAgeMs } from '../admission/bundle-checks.ts';
 import {
   type DecodedBundle,
   decodeBundle,
@@ -14,18 +14,18 @@ import {
   peekBundle,
   signatureOfBundle,
   signingInputOfBundle,
-} from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import type { LiveSample, RelayedBundle } from '../format/message.js';
-import { limits } from '../limits.js';
-import { storeViewDigest } from '../membership/view-digest.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import type { PeerConnection } from '../state/peers.js';
-import { pick } from '../state/random.js';
-import type { Outbox } from './outbox.js';
+} from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import type { LiveSample, RelayedBundle } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { storeViewDigest } from '../membership/view-digest.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { pick } from '../state/random.ts';
+import type { Outbox } from './outbox.ts';
 
 export class LiveSamples {
   readonly #context: Context;

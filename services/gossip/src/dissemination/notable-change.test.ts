@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { MetricType } from '../format/descriptor.js';
-import { SampleChanges } from './notable-change.js';
+import type { MetricType } from '../format/descriptor.ts';
+import { SampleChanges } from './notable-change.ts';
 
 /** Measures the values 15 s apart, and publishes the second one. */
 function isNotable(type: MetricType, unit: string, values: (number | undefined)[]): boolean {

@@ -2,9 +2,9 @@
  * Decides whether a measurement differs enough from the published measurement to be worth a broadcast (PROTOCOL 8.18).
  * A gauge is compared by its value, and a counter by its rate since the previous measurement.
  */
-import { equalBytes } from '../format/bytes.js';
-import type { Descriptor, MetricDefinition } from '../format/descriptor.js';
-import { isNotable } from '../format/sample.js';
+import { equalBytes } from '../format/bytes.ts';
+import type { Descriptor, MetricDefinition } from '../format/descriptor.ts';
+import { isNotable } from '../format/sample.ts';
 
 export type MeasuredValues = readonly (number | undefined)[];
 

@@ -7,10 +7,10 @@ import {
   maxDatagramBytes,
   sampleOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
-import { decodeBundle } from '../format/bundle.js';
-import type { RelayedBundle } from '../format/message.js';
+} from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
+import { decodeBundle } from '../format/bundle.ts';
+import type { RelayedBundle } from '../format/message.ts';
 
 const origin = toyKey(5, 3);
 

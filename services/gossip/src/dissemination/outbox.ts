@@ -3,17 +3,17 @@
  * `maxOutstandingMessages` at a time. Bundles wait by origin and are dropped once superseded, so a slow peer costs bounded
  * memory and gets fresh records.
  */
-import { kinds } from '../format/bundle.js';
-import { protocolCapabilities } from '../format/capabilities.js';
-import { encodeMessage, pushOverheadBytes, relayedBundleOverheadBytes } from '../format/codec.js';
-import { compressMessage } from '../format/compression.js';
-import type { Message, Push, RelayedBundle } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import { type StoredBundle, totalBytes } from '../state/stored-bundle.js';
-import type { PeerConnection } from '../state/peers.js';
-import { forgetSentBackground } from './background-window.js';
+import { kinds } from '../format/bundle.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import { encodeMessage, pushOverheadBytes, relayedBundleOverheadBytes } from '../format/codec.ts';
+import { compressMessage } from '../format/compression.ts';
+import type { Message, Push, RelayedBundle } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import { type StoredBundle, totalBytes } from '../state/stored-bundle.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { forgetSentBackground } from './background-window.ts';
 
 export class Outbox {
   readonly #context: Context;

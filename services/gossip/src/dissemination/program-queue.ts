@@ -2,14 +2,14 @@
  * Sends the events and changed values of programs with the lowest priority (PROTOCOL 7.14). A bundle leaves in the step in
  * which it is queued, unless the transport is busy. The origins take turns, so a busy program delays only itself.
  */
-import type { NodeId } from '../format/bytes.js';
-import { eventsKind } from '../format/events.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { PeerConnection } from '../state/peers.js';
-import { type StoredBundle, totalBytes } from '../state/stored-bundle.js';
-import { noteBackgroundMessage, unsentBackgroundBytes } from './background-window.js';
-import type { Outbox } from './outbox.js';
+import type { NodeId } from '../format/bytes.ts';
+import { eventsKind } from '../format/events.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { type StoredBundle, totalBytes } from '../state/stored-bundle.ts';
+import { noteBackgroundMessage, unsentBackgroundBytes } from './background-window.ts';
+import type { Outbox } from './outbox.ts';
 
 type Path = 'eager' | 'graft';
 

@@ -8,12 +8,12 @@ import {
   roleKinds,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import { decodeDescriptor } from '../format/descriptor.js';
-import { kinds } from '../format/bundle.js';
-import { decodeSample, decodeSlowSample } from '../format/sample.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import { decodeDescriptor } from '../format/descriptor.ts';
+import { kinds } from '../format/bundle.ts';
+import { decodeSample, decodeSlowSample } from '../format/sample.ts';
 
 const others = metrics.map((metric) => ({ ...metric, name: 'other' }));
 const sampled = { type: 'sampled', values: [5] } as const;

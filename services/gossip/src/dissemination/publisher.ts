@@ -3,21 +3,21 @@
  * is pending goes into one bundle, which is numbered, encoded, signed and then passes the same admission as bundles of others
  * (docs/develop/architecture.md, "The path of a record").
  */
-import type { KindRole } from '../config.js';
-import { type BundleRecord, isVolatileKind, kinds } from '../format/bundle.js';
-import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
-import { type Descriptor, encodeDescriptor, type MetricDefinition } from '../format/descriptor.js';
-import { encodeSample, encodeSlowSample, toMultiple } from '../format/sample.js';
-import type { SubmittedRecord } from '../input.js';
-import { limits, republishIntervalMs } from '../limits.js';
-import { ownCapabilities } from '../state/capabilities.js';
-import type { Context } from '../state/context.js';
-import { totalBytes } from '../state/stored-bundle.js';
-import { AnswerPlanner } from './answer-planner.js';
-import { BundleSigner } from './bundle-signer.js';
-import { type MeasuredValues, SampleChanges } from './notable-change.js';
-import type { Outbox } from './outbox.js';
-import type { WatchedNodes } from './watched-nodes.js';
+import type { KindRole } from '../config.ts';
+import { type BundleRecord, isVolatileKind, kinds } from '../format/bundle.ts';
+import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.ts';
+import { type Descriptor, encodeDescriptor, type MetricDefinition } from '../format/descriptor.ts';
+import { encodeSample, encodeSlowSample, toMultiple } from '../format/sample.ts';
+import type { SubmittedRecord } from '../input.ts';
+import { limits, republishIntervalMs } from '../limits.ts';
+import { ownCapabilities } from '../state/capabilities.ts';
+import type { Context } from '../state/context.ts';
+import { totalBytes } from '../state/stored-bundle.ts';
+import { AnswerPlanner } from './answer-planner.ts';
+import { BundleSigner } from './bundle-signer.ts';
+import { type MeasuredValues, SampleChanges } from './notable-change.ts';
+import type { Outbox } from './outbox.ts';
+import type { WatchedNodes } from './watched-nodes.ts';
 
 /** Room for the header of a bundle, its signature, and kind and length of each record. */
 const bundleOverheadBytes = 512;

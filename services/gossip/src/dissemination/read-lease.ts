@@ -3,7 +3,7 @@
  * `starling status` in a cron job, gets a lease of seconds. The lease grows while the reads continue, so that an open
  * web UI renews it rarely.
  */
-import { limits } from '../limits.js';
+import { limits } from '../limits.ts';
 
 export class ReadLease {
   #readingSinceMs = 0;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { bundleOf, CoreRig, firstBundleOf, type ToyKey, toyKey } from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { decodeNodeIds, encodeNodeIds } from '../format/node-lists.js';
-import { limits } from '../limits.js';
+import { bundleOf, CoreRig, firstBundleOf, type ToyKey, toyKey } from '../../../../test/support/core-rig.ts';
+import { kinds } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { decodeNodeIds, encodeNodeIds } from '../format/node-lists.ts';
+import { limits } from '../limits.ts';
 
 const usualIntervalMs = 3_000;
 

@@ -4,15 +4,15 @@
  * share of the rate. The same record asks idle nodes for live samples (PROTOCOL 8.17), or for one sample each
  * (PROTOCOL 8.16).
  */
-import type { NodeId } from '../format/bytes.js';
-import { kinds } from '../format/bundle.js';
-import { decodeWatched, encodeWatched, type SampleDemand } from '../format/watched.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import { ReadLease } from './read-lease.js';
+import type { NodeId } from '../format/bytes.ts';
+import { kinds } from '../format/bundle.ts';
+import { decodeWatched, encodeWatched, type SampleDemand } from '../format/watched.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import { ReadLease } from './read-lease.ts';
 
 export interface WatchedNodesListener {
   publish(payload: Uint8Array): void;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { bundleOf, sampleRecord, toyKey } from '../../../../test/support/core-rig.js';
-import { SlabAllocator } from './allocator.js';
-import { decodeBundle } from './bundle.js';
+import { bundleOf, sampleRecord, toyKey } from '../../../../test/support/core-rig.ts';
+import { SlabAllocator } from './allocator.ts';
+import { decodeBundle } from './bundle.ts';
 
 it('never allocates the same bytes twice', () => {
   const memory = new SlabAllocator();

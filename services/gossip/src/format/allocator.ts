@@ -1,6 +1,6 @@
 /** Memory for messages that are encoded and for bundles that are stored. */
-import type { DecodedBundle } from './bundle.js';
-import type { ByteAllocator } from './bytes.js';
+import type { DecodedBundle } from './bundle.ts';
+import type { ByteAllocator } from './bytes.ts';
 
 export interface Allocator extends ByteAllocator {
   /** Returns a copy that does not keep the received message in memory. */

@@ -2,12 +2,12 @@
  * Bundles: one or more records of an origin under one signature (PROTOCOL 4.1). Their bytes are relayed exactly as received
  * and never encoded again (PROTOCOL 4.3).
  */
-import { limits } from '../limits.js';
-import { type ByteAllocator, equalBytesAt, fromHex, type NodeId, nodeIdBytes, readInt32BE, toHex } from './bytes.js';
-import { Reader } from './reader.js';
-import type { Result } from './result.js';
-import { signingInput } from './signature.js';
-import { Writer } from './writer.js';
+import { limits } from '../limits.ts';
+import { type ByteAllocator, equalBytesAt, fromHex, type NodeId, nodeIdBytes, readInt32BE, toHex } from './bytes.ts';
+import { Reader } from './reader.ts';
+import type { Result } from './result.ts';
+import { signingInput } from './signature.ts';
+import { Writer } from './writer.ts';
 
 /** The kinds of records that the protocol defines, and the ranges of the application's kinds (PROTOCOL 4.5). */
 export const kinds = {

@@ -1,8 +1,8 @@
 /** Capability records (kind 12): what a node understands (PROTOCOL 4.14). */
-import { limits } from '../limits.js';
-import { kinds } from './bundle.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import { limits } from '../limits.ts';
+import { kinds } from './bundle.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 export interface Capabilities {
   /** The kinds of records that the node reads. */

@@ -1,7 +1,7 @@
 /** The rules for certificate chains of PROTOCOL 3.6, except signatures and dates, which the platform verifies. */
-import type { DecodedCertificate } from './certificate.js';
-import { equalBytes } from './bytes.js';
-import { DerReader } from './der.js';
+import type { DecodedCertificate } from './certificate.ts';
+import { equalBytes } from './bytes.ts';
+import { DerReader } from './der.ts';
 
 const rsa = '300d06092a864886f70d0101010500';
 /** Allowed keys of authorities: ECDSA on P-256, P-384 and P-521, Ed25519, RSA. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { decodeCertificate } from './certificate.js';
-import { chainError, chainErrorUnderRoots } from './certificate-chain.js';
-import { fromHex } from './bytes.js';
-import { type Certificate, checkChain } from './credential-check.js';
+import { decodeCertificate } from './certificate.ts';
+import { chainError, chainErrorUnderRoots } from './certificate-chain.ts';
+import { fromHex } from './bytes.ts';
+import { type Certificate, checkChain } from './credential-check.ts';
 
 /** An element of DER. */
 function element(tag: number, ...content: readonly (string | Uint8Array)[]): Uint8Array {

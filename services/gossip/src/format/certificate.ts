@@ -2,9 +2,9 @@
  * A decoder of X.509 certificates (RFC 5280, 4) for the rules of PROTOCOL 3.6. Node, page and command line share it, since
  * libraries differ in the fields that they show and the errors that they accept.
  */
-import { type DerElement, DerReader } from './der.js';
-import { decodeUtf8 } from './utf8.js';
-import { equalBytes, toHex } from './bytes.js';
+import { type DerElement, DerReader } from './der.ts';
+import { decodeUtf8 } from './utf8.ts';
+import { equalBytes, toHex } from './bytes.ts';
 
 export interface DecodedCertificate {
   /** What the authority signed, DER. */

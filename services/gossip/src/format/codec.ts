@@ -1,7 +1,7 @@
 /** Encodes and decodes messages (PROTOCOL 7.1). */
-import { limits } from '../limits.js';
-import type { Allocator } from './allocator.js';
-import { nodeIdBytes } from './bytes.js';
+import { limits } from '../limits.ts';
+import type { Allocator } from './allocator.ts';
+import { nodeIdBytes } from './bytes.ts';
 import type {
   Answer,
   Question,
@@ -14,9 +14,9 @@ import type {
   RelayedBundle,
   Push,
   IHave,
-} from './message.js';
-import { Reader } from './reader.js';
-import { varintBytes, Writer } from './writer.js';
+} from './message.ts';
+import { Reader } from './reader.ts';
+import { varintBytes, Writer } from './writer.ts';
 
 /** The first byte of a message. Code 17 marks a compressed message (compression.ts). */
 export const codes: Readonly<Record<MessageType, number>> = {

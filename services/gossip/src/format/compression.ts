@@ -2,9 +2,9 @@
  * Compressed messages (PROTOCOL 7.1). A record is always published whole, and the long lists of an outage repeat the
  * same names and results in every entry.
  */
-import { limits } from '../limits.js';
-import { codes } from './codec.js';
-import { Writer } from './writer.js';
+import { limits } from '../limits.ts';
+import { codes } from './codec.ts';
+import { Writer } from './writer.ts';
 
 /** Raw DEFLATE (RFC 1951), which the driver supplies. */
 export interface Compression {

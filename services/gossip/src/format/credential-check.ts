@@ -3,18 +3,18 @@
  * belongs to the platform: synchronous in Node.js, asynchronous in browsers. So these functions are generators: they yield
  * a boolean or a promise of one, and the caller resumes them with the boolean.
  */
-import { equalBytes, type NodeId } from './bytes.js';
-import type { DecodedCertificate } from './certificate.js';
-import { chainError, chainErrorUnderRoots, continuesTrustedPath, isSelfSigned } from './certificate-chain.js';
+import { equalBytes, type NodeId } from './bytes.ts';
+import type { DecodedCertificate } from './certificate.ts';
+import { chainError, chainErrorUnderRoots, continuesTrustedPath, isSelfSigned } from './certificate-chain.ts';
 import {
   type CredentialFacts,
   type CredentialRejection,
   decodeCredential,
   signingInputOfCredential,
-} from './credential.js';
-import type { Result } from './result.js';
-import { parseSpiffeId, type SpiffeId } from './spiffe-id.js';
-import { limits } from '../limits.js';
+} from './credential.ts';
+import type { Result } from './result.ts';
+import { parseSpiffeId, type SpiffeId } from './spiffe-id.ts';
+import { limits } from '../limits.ts';
 
 /** A certificate with the platform's functions for its key. `Answer` is `boolean` or a promise of one. */
 export interface Certificate<Answer> {

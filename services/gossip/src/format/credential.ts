@@ -1,10 +1,10 @@
 /** Credentials (record kind 0): a leaf certificate that vouches for a node id (PROTOCOL 3.2). */
-import { fromHex, type NodeId, nodeIdBytes, toHex } from './bytes.js';
-import { limits } from '../limits.js';
-import { Reader } from './reader.js';
-import type { Result } from './result.js';
-import { Writer } from './writer.js';
-import { signingInput } from './signature.js';
+import { fromHex, type NodeId, nodeIdBytes, toHex } from './bytes.ts';
+import { limits } from '../limits.ts';
+import { Reader } from './reader.ts';
+import type { Result } from './result.ts';
+import { Writer } from './writer.ts';
+import { signingInput } from './signature.ts';
 
 /** The result of a successful verification. */
 export interface CredentialFacts {

@@ -1,9 +1,9 @@
 /** Descriptors (record kind 1): name, labels and metrics of a node (PROTOCOL 4.6). */
-import { limits } from '../limits.js';
-import { Reader } from './reader.js';
-import { encodeUtf8, utf8Length } from './utf8.js';
-import { Writer } from './writer.js';
-import { compareBytes } from './bytes.js';
+import { limits } from '../limits.ts';
+import { Reader } from './reader.ts';
+import { encodeUtf8, utf8Length } from './utf8.ts';
+import { Writer } from './writer.ts';
+import { compareBytes } from './bytes.ts';
 
 /** A `counter` is cumulative. */
 export type MetricType = 'counter' | 'gauge';

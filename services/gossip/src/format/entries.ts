@@ -2,11 +2,11 @@
  * The format of replicated entries, such as silences or the policy (PROTOCOL 4.15). Each entry has its own signature,
  * so any node can pass it on after its author has gone.
  */
-import { fromHex, nodeIdBytes, toHex } from './bytes.js';
-import { Reader } from './reader.js';
-import { signingInput } from './signature.js';
-import { encodeUtf8 } from './utf8.js';
-import { Writer } from './writer.js';
+import { fromHex, nodeIdBytes, toHex } from './bytes.ts';
+import { Reader } from './reader.ts';
+import { signingInput } from './signature.ts';
+import { encodeUtf8 } from './utf8.ts';
+import { Writer } from './writer.ts';
 
 export interface ReplicatedEntry {
   /** Identifies the entry. If several entries have the same key, only the entry with the highest version is kept. */

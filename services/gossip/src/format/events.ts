@@ -1,8 +1,8 @@
 /** The events of a program, in numbered batches (PROTOCOL 4.30). */
-import type { DecodedBundle } from './bundle.js';
-import { Reader } from './reader.js';
-import { topicChangesKind, topicLimits } from './topics.js';
-import { Writer } from './writer.js';
+import type { DecodedBundle } from './bundle.ts';
+import { Reader } from './reader.ts';
+import { topicChangesKind, topicLimits } from './topics.ts';
+import { Writer } from './writer.ts';
 
 export interface ProgramEvent {
   readonly topic: string;

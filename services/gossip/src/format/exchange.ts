@@ -1,8 +1,8 @@
 /** What the signature of a question or an answer covers (PROTOCOL 7.8). */
-import { encodeMessage } from './codec.js';
-import type { Answer, Question } from './message.js';
-import { signingInput } from './signature.js';
-import { Writer } from './writer.js';
+import { encodeMessage } from './codec.ts';
+import type { Answer, Question } from './message.ts';
+import { signingInput } from './signature.ts';
+import { Writer } from './writer.ts';
 
 /** Returns the domain, the cluster tag, and the message up to its signature. The message's type is its first byte. */
 export function signingInputOfExchange(clusterTag: Uint8Array, message: Question | Answer): Uint8Array {

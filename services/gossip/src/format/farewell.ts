@@ -1,7 +1,7 @@
 /** Farewell records (kind 3): whether the origin is expected back (PROTOCOL 8.7). */
-import { type DecodedBundle, kinds } from './bundle.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import { type DecodedBundle, kinds } from './bundle.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 const retiresFlag = 1;
 

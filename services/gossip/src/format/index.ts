@@ -1,5 +1,5 @@
 /** Encoding and decoding, for programs without an engine: page, command line, gateway. */
-export * from './allocator.js';
+export * from './allocator.ts';
 export {
   appendSignature,
   type Bundle,
@@ -15,37 +15,37 @@ export {
   signaturePrefix,
   signingInputOfBundle,
   signingInputOfUnsignedBundle,
-} from './bundle.js';
-export { compareBytes, equalBytes, fromHex, isNodeId, type NodeId, nodeIdBytes, toHex } from './bytes.js';
-export * from './capabilities.js';
-export * from './certificate.js';
-export { decodeMessage, encodeMessage } from './codec.js';
-export * from './credential.js';
-export { chainErrorUnderRoots, continuesTrustedPath, isSelfSigned, namesIssuer } from './certificate-chain.js';
-export * from './credential-check.js';
-export * from './descriptor.js';
-export * from './entries.js';
-export * from './events.js';
-export * from './exchange.js';
-export * from './farewell.js';
-export * from './ipv6.js';
-export * from './member-mode.js';
-export type * from './message.js';
-export * from './node-lists.js';
-export { Reader } from './reader.js';
-export { type RejectionReason, rejectionReasons } from './rejection-reason.js';
-export type { Result } from './result.js';
-export * from './revocations.js';
-export * from './precision.js';
-export * from './series.js';
-export * from './sample.js';
-export * from './seed-list.js';
-export * from './signature.js';
-export * from './spiffe-id.js';
-export * from './topics.js';
-export * from './trace.js';
-export * from './trust.js';
-export { encodeUtf8, truncateText } from './utf8.js';
-export * from './watched.js';
-export { varintBytes, Writer } from './writer.js';
-export { limits } from '../limits.js';
+} from './bundle.ts';
+export { compareBytes, equalBytes, fromHex, isNodeId, type NodeId, nodeIdBytes, toHex } from './bytes.ts';
+export * from './capabilities.ts';
+export * from './certificate.ts';
+export { decodeMessage, encodeMessage } from './codec.ts';
+export * from './credential.ts';
+export { chainErrorUnderRoots, continuesTrustedPath, isSelfSigned, namesIssuer } from './certificate-chain.ts';
+export * from './credential-check.ts';
+export * from './descriptor.ts';
+export * from './entries.ts';
+export * from './events.ts';
+export * from './exchange.ts';
+export * from './farewell.ts';
+export * from './ipv6.ts';
+export * from './member-mode.ts';
+export type * from './message.ts';
+export * from './node-lists.ts';
+export { Reader } from './reader.ts';
+export { type RejectionReason, rejectionReasons } from './rejection-reason.ts';
+export type { Result } from './result.ts';
+export * from './revocations.ts';
+export * from './precision.ts';
+export * from './series.ts';
+export * from './sample.ts';
+export * from './seed-list.ts';
+export * from './signature.ts';
+export * from './spiffe-id.ts';
+export * from './topics.ts';
+export * from './trace.ts';
+export * from './trust.ts';
+export { encodeUtf8, truncateText } from './utf8.ts';
+export * from './watched.ts';
+export { varintBytes, Writer } from './writer.ts';
+export { limits } from '../limits.ts';

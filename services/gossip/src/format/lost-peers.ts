@@ -1,7 +1,7 @@
 /** The record of the peers that no longer answer its origin (PROTOCOL 4.12). */
-import { limits } from '../limits.js';
-import { type BundleReference, encodeBundleReferences, readBundleReferences } from './node-lists.js';
-import { Reader } from './reader.js';
+import { limits } from '../limits.ts';
+import { type BundleReference, encodeBundleReferences, readBundleReferences } from './node-lists.ts';
+import { Reader } from './reader.ts';
 
 export interface LostPeer extends BundleReference {
   /** The machine of the peer has answered that the peer's port is closed. */

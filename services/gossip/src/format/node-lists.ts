@@ -1,8 +1,8 @@
 /** Records that list nodes, in the order of their ids: dismissals, lost peers, watched nodes (PROTOCOL 4.9, 4.12). */
-import { limits } from '../limits.js';
-import { compareBytes, fromHex, type NodeId, nodeIdBytes, toHex } from './bytes.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import { limits } from '../limits.ts';
+import { compareBytes, fromHex, type NodeId, nodeIdBytes, toHex } from './bytes.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 /** A node, and one bundle that it published. */
 export interface BundleReference {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { chooseExponent, fitsSample } from './precision.js';
-import { fromMultiple, toMultiple } from './sample.js';
+import { chooseExponent, fitsSample } from './precision.ts';
+import { fromMultiple, toMultiple } from './sample.ts';
 
 it.each([
   [123_456.78, 123_456.78],

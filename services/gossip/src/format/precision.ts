@@ -1,5 +1,5 @@
 /** Chooses the precision of a series whose digits are not known in advance, such as a series of a user (PROTOCOL 4.7). */
-import { fromMultiple, toMultiple } from './sample.js';
+import { fromMultiple, toMultiple } from './sample.ts';
 
 /** Every release rejects a descriptor with a larger or smaller exponent. */
 const maxExponent = 9;

@@ -2,7 +2,7 @@
  * Reads the notation of PROTOCOL 1.1. Never throws: a failed read sets `failed` and returns an empty value, so the caller checks
  * once at the end: `failed` for the payload of a record, which may have further fields (PROTOCOL 4.13), otherwise `isComplete`.
  */
-import { decodeUtf8 } from './utf8.js';
+import { decodeUtf8 } from './utf8.ts';
 
 const empty = new Uint8Array(0);
 

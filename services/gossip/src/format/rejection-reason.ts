@@ -1,5 +1,5 @@
 /** Why a bundle is not merged (PROTOCOL 5.2, 5.3). */
-import type { CredentialRejection } from './credential.js';
+import type { CredentialRejection } from './credential.ts';
 
 /** Also a label of `starling_records_refused_total`. */
 export type RejectionReason = (typeof rejectionReasons)[number] | `credential-${CredentialRejection}`;

@@ -1,8 +1,8 @@
 /** The list of revoked nodes and keys, which an operator signs as a replicated entry (PROTOCOL 5.14). */
-import { fromHex, type NodeId, nodeIdBytes, toHex } from './bytes.js';
-import { type EntryKind, maxEntryListBytes, type ReplicatedEntry } from './entries.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import { fromHex, type NodeId, nodeIdBytes, toHex } from './bytes.ts';
+import { type EntryKind, maxEntryListBytes, type ReplicatedEntry } from './entries.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 /** A revocation names a node, a key, or both. */
 export interface Revocation {

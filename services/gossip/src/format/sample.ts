@@ -1,8 +1,8 @@
 /** Samples (record kind 2) and slow samples (kind 5): the values of the metrics in a descriptor (PROTOCOL 4.7). */
-import { limits } from '../limits.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
-import type { MetricDefinition, MetricType } from './descriptor.js';
+import { limits } from '../limits.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
+import type { MetricDefinition, MetricType } from './descriptor.ts';
 
 /** The payload of a slow sample. */
 export interface SlowSample {

@@ -1,8 +1,8 @@
 /** The seeds that an operator has signed as a replicated entry (PROTOCOL 6.12). */
-import type { EntryKind, ReplicatedEntry } from './entries.js';
-import { Reader } from './reader.js';
-import { truncateText } from './utf8.js';
-import { Writer } from './writer.js';
+import type { EntryKind, ReplicatedEntry } from './entries.ts';
+import { Reader } from './reader.ts';
+import { truncateText } from './utf8.ts';
+import { Writer } from './writer.ts';
 
 export interface SeedList {
   /** The seeds that every node uses, each as in `STARLING_SEEDS`. */

@@ -1,5 +1,5 @@
 /** Turns readings into the metrics of a descriptor and the values of a sample. Nodes and programs share this code. */
-import { type Descriptor, descriptorError, type MetricDefinition, metricId } from './descriptor.js';
+import { type Descriptor, descriptorError, type MetricDefinition, metricId } from './descriptor.ts';
 
 /** Only the metrics that Starling itself measures have such names. */
 export const reservedName = /^(?:starling|system|hw|container|process|nodejs)\./;

@@ -2,7 +2,7 @@
  * What is signed, and which Ed25519 signatures are well-formed (PROTOCOL 4.4). Libraries differ in the encodings that they
  * accept ("Taming the many EdDSAs", Chalkias et al. 2020); checking these rules first makes all verifiers agree.
  */
-import { type ByteAllocator, fromHex } from './bytes.js';
+import { type ByteAllocator, fromHex } from './bytes.ts';
 
 type SignatureDomain =
   | 'starling/bundle/1'

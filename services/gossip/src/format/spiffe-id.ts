@@ -1,5 +1,5 @@
 /** SPIFFE ids: the URI in a leaf certificate (PROTOCOL 3.1). */
-import { isNodeId, type NodeId } from './bytes.js';
+import { isNodeId, type NodeId } from './bytes.ts';
 
 export type SpiffeId =
   | { readonly form: 'node'; readonly cluster: string; readonly nodeId: NodeId }

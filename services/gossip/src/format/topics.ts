@@ -1,6 +1,6 @@
 /** The topics of a program that embeds the network: its newest value of each topic, in a whole record and its changes (PROTOCOL 4.28). */
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 export interface TopicValue {
   readonly topic: string;

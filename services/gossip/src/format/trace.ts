@@ -1,7 +1,7 @@
 /** The record with which members trace the spreading of one record (PROTOCOL 4.27). */
-import type { NodeId } from './bytes.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import type { NodeId } from './bytes.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 export const traceKindNumber = 1140;
 

@@ -1,8 +1,8 @@
 /** Trust records (kind 4): the roots that a node trusts, to observe a rotation (PROTOCOL 4.5). */
-import { limits } from '../limits.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
-import { compareBytes } from './bytes.js';
+import { limits } from '../limits.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
+import { compareBytes } from './bytes.ts';
 
 const fingerprintBytes = 32;
 

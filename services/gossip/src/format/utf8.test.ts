@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeUtf8, encodeUtf8, truncateText, utf8Length } from './utf8.js';
+import { decodeUtf8, encodeUtf8, truncateText, utf8Length } from './utf8.ts';
 
 it('a byte order mark stays part of the text', () => {
   expect(decodeUtf8(encodeUtf8('\uFEFFaö€🐦'))).toBe('\uFEFFaö€🐦');

@@ -1,9 +1,9 @@
 /** Records of watched nodes (kind 11): what the origin shows to people, and what it wants from the others (PROTOCOL 4.12). */
-import { limits } from '../limits.js';
-import { type NodeId, nodeIdBytes } from './bytes.js';
-import { decodeNodeIds, encodeNodeIds } from './node-lists.js';
-import { Reader } from './reader.js';
-import { Writer } from './writer.js';
+import { limits } from '../limits.ts';
+import { type NodeId, nodeIdBytes } from './bytes.ts';
+import { decodeNodeIds, encodeNodeIds } from './node-lists.ts';
+import { Reader } from './reader.ts';
+import { Writer } from './writer.ts';
 
 /** What an origin wants from idle nodes. A record may omit these fields, and then counts as a request for samples. */
 export interface SampleDemand {

@@ -1,5 +1,5 @@
 /** Writes the notation of PROTOCOL 1.1 into a buffer that grows. The caller respects the limits. */
-import { encodeUtf8 } from './utf8.js';
+import { encodeUtf8 } from './utf8.ts';
 
 export class Writer {
   #bytes: Uint8Array;

@@ -7,12 +7,12 @@ import {
   firstBundleOf,
   helloOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { Context } from '../state/context.js';
-import type { MemberState } from '../output.js';
-import type { Origin } from '../state/origin.js';
-import { limits } from '../limits.js';
-import { AddressBook } from './address-book.js';
+} from '../../../../test/support/core-rig.ts';
+import { Context } from '../state/context.ts';
+import type { MemberState } from '../output.ts';
+import type { Origin } from '../state/origin.ts';
+import { limits } from '../limits.ts';
+import { AddressBook } from './address-book.ts';
 
 const address = (i: number) => `10.2.0.${i}:9740`;
 

@@ -2,13 +2,13 @@
  * Addresses that this node may dial: the answer of discovery, and the addresses of a few recent peers (PROTOCOL 6.2, 6.11).
  * Keeps the back-off of each. Addresses are never given to peers, except this node's in a join (PROTOCOL 6.3).
  */
-import type { NodeId } from '../format/bytes.js';
-import type { Address } from '../format/message.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import { pick, pickMany, randomBetween } from '../state/random.js';
-import { RememberedPeers } from './remembered-peers.js';
+import type { NodeId } from '../format/bytes.ts';
+import type { Address } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import { pick, pickMany, randomBetween } from '../state/random.ts';
+import { RememberedPeers } from './remembered-peers.ts';
 
 interface AddressEntry {
   /** Dials since the last connection that lasted. */

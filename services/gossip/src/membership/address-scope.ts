@@ -1,6 +1,6 @@
 /** Tells from the text of an address how far that address is valid (PROTOCOL 6.2, 6.16). */
-import type { Address } from '../format/message.js';
-import { networkOf } from './diallers.js';
+import type { Address } from '../format/message.ts';
+import { networkOf } from './diallers.ts';
 
 /** An IP literal and a port; the transport checks the numbers. Leading zeros would give one IPv4 address many spellings. */
 export function isAddress(text: string): boolean {

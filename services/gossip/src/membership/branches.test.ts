@@ -8,11 +8,11 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import { encodeCapabilities } from '../format/capabilities.js';
-import { limits } from '../limits.js';
-import { isPublicAddress } from './address-scope.js';
+} from '../../../../test/support/core-rig.ts';
+import { kinds } from '../format/bundle.ts';
+import { encodeCapabilities } from '../format/capabilities.ts';
+import { limits } from '../limits.ts';
+import { isPublicAddress } from './address-scope.ts';
 
 const keys = Array.from({ length: 240 }, (_, i) => toyKey(21, i + 1));
 const prefixOf = (key: ToyKey): Uint8Array => Uint8Array.from(key.publicKey.subarray(0, 8));

@@ -5,16 +5,16 @@
  * Equal private ranges prove nothing, since most shops use the same range. Two peers are neighbours if their LAN ids show
  * the same router. The public address decides only where a LAN id is missing.
  */
-import type { Outbox } from '../dissemination/outbox.js';
-import { kinds } from '../format/bundle.js';
-import { toHex } from '../format/bytes.js';
-import type { Address, BranchMessage, BranchRole } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { PeerConnection } from '../state/peers.js';
-import type { AddressBook } from './address-book.js';
-import { isPublicAddress, subnetOf } from './address-scope.js';
-import { networkOf } from './diallers.js';
+import type { Outbox } from '../dissemination/outbox.ts';
+import { kinds } from '../format/bundle.ts';
+import { toHex } from '../format/bytes.ts';
+import type { Address, BranchMessage, BranchRole } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import type { AddressBook } from './address-book.ts';
+import { isPublicAddress, subnetOf } from './address-scope.ts';
+import { networkOf } from './diallers.ts';
 
 /** What this node knows about a peer behind a router. */
 interface BranchHost {

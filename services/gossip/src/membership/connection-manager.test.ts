@@ -10,11 +10,11 @@ import {
   nonceOf,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import type { Hello } from '../format/message.js';
-import { peerCloseCodes } from './connection-manager.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import type { Hello } from '../format/message.ts';
+import { peerCloseCodes } from './connection-manager.ts';
 
 const peer = toyKey(2, 1);
 const hello = (key: ToyKey = peer) => helloOf(key) as Hello;

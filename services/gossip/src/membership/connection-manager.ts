@@ -3,17 +3,17 @@
  * node, bans of nodes that broke the protocol, and close codes (PROTOCOL 7.2, 7.3). A credential alone admits nobody, since
  * anybody can copy it: the peer also proves that it has the node key (PROTOCOL 3.5).
  */
-import { equalBytes, type NodeId, toHex } from '../format/bytes.js';
-import type { CredentialFacts, CredentialVerdict } from '../format/credential.js';
-import type { Address, Hello, Message, Proof } from '../format/message.js';
-import { signingInput } from '../format/signature.js';
-import { parseSpiffeId } from '../format/spiffe-id.js';
-import type { Input, PeerCertificate, PeerLoss } from '../input.js';
-import { limits } from '../limits.js';
-import type { Outbox } from '../dissemination/outbox.js';
-import type { Context } from '../state/context.js';
-import { PeerConnection } from '../state/peers.js';
-import { randomBytes } from '../state/random.js';
+import { equalBytes, type NodeId, toHex } from '../format/bytes.ts';
+import type { CredentialFacts, CredentialVerdict } from '../format/credential.ts';
+import type { Address, Hello, Message, Proof } from '../format/message.ts';
+import { signingInput } from '../format/signature.ts';
+import { parseSpiffeId } from '../format/spiffe-id.ts';
+import type { Input, PeerCertificate, PeerLoss } from '../input.ts';
+import { limits } from '../limits.ts';
+import type { Outbox } from '../dissemination/outbox.ts';
+import type { Context } from '../state/context.ts';
+import { PeerConnection } from '../state/peers.ts';
+import { randomBytes } from '../state/random.ts';
 
 /** Application error codes with which connections are closed (PROTOCOL 7.3). */
 export const peerCloseCodes = { refused: 2, surplus: 3, replaced: 4, late: 5 } as const;

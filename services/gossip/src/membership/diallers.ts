@@ -3,10 +3,10 @@
  * dials, so a member that kept asking could otherwise learn every address. The choice is a rendezvous hash of node ids and the
  * asker's address, so all nodes agree on it without messages, and the same machine always meets the same members.
  */
-import { ipv6NetworkOf } from '../format/ipv6.js';
-import type { Address } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Origin } from '../state/origin.js';
+import { ipv6NetworkOf } from '../format/ipv6.ts';
+import type { Address } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Origin } from '../state/origin.ts';
 
 type Member = Pick<Origin, 'word0' | 'zone' | 'isPresent'>;
 

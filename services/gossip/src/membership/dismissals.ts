@@ -2,13 +2,13 @@
  * Failed members that were dismissed: every node publishes the members that it was asked to dismiss, and every node
  * forgets them, even if it learns of the failed member later (PROTOCOL 8.10).
  */
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { type BundleReference, decodeBundleReferences, isLaterBundle } from '../format/node-lists.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Origin } from '../state/origin.js';
-import type { OriginTable } from '../state/origins.js';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { type BundleReference, decodeBundleReferences, isLaterBundle } from '../format/node-lists.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Origin } from '../state/origin.ts';
+import type { OriginTable } from '../state/origins.ts';
 
 export class Dismissals {
   readonly #origins: OriginTable;

@@ -12,12 +12,12 @@ import {
   sampleOf,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { kinds } from '../format/bundle.js';
-import type { CredentialFacts } from '../format/credential.js';
-import { type BundleReference, encodeBundleReferences } from '../format/node-lists.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { kinds } from '../format/bundle.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import { type BundleReference, encodeBundleReferences } from '../format/node-lists.ts';
+import { limits } from '../limits.ts';
 
 const failed = toyKey(13, 2);
 const peer = toyKey(13, 1);

@@ -11,11 +11,11 @@ import {
   sampleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import type { CredentialFacts } from '../format/credential.js';
-import { equalBytes } from '../format/bytes.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import { equalBytes } from '../format/bytes.ts';
 
 const origin = toyKey(11, 2);
 const states = (rig: CoreRig) =>

@@ -2,19 +2,19 @@
  * Failure detector (PROTOCOL 8). An origin becomes suspect when its next bundle is overdue, or when two of its former peers
  * report that it no longer answers. Any new bundle refutes the suspicion, as in SWIM. Without one, the origin counts as failed.
  */
-import type { MemberState } from '../output.js';
-import { kinds } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { protocolCapabilities } from '../format/capabilities.js';
-import { isRetirement } from '../format/farewell.js';
-import { aliveForMs, limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import { compareLossReport } from './lost-peers.js';
-import { earliestFailureAfterRefusalMs, failsEarly, noteRefusal } from './refusals.js';
-import { isGoneReplica, noteReplica } from './replicas.js';
-import { UnheardMembers } from './unheard-members.js';
+import type { MemberState } from '../output.ts';
+import { kinds } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import { isRetirement } from '../format/farewell.ts';
+import { aliveForMs, limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import { compareLossReport } from './lost-peers.ts';
+import { earliestFailureAfterRefusalMs, failsEarly, noteRefusal } from './refusals.ts';
+import { isGoneReplica, noteReplica } from './replicas.ts';
+import { UnheardMembers } from './unheard-members.ts';
 
 export interface FailureDetectorListener {
   /** These origins became suspect. Perhaps only their newest bundles are missing here. */

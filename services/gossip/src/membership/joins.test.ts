@@ -7,10 +7,10 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import type { Join } from '../format/message.js';
-import { limits } from '../limits.js';
-import { diallersOf, networkOf } from './diallers.js';
+} from '../../../../test/support/core-rig.ts';
+import type { Join } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { diallersOf, networkOf } from './diallers.ts';
 
 const own = '10.3.0.9:9740';
 const keys = Array.from({ length: 59 }, (_, i) => toyKey(9, i + 1));

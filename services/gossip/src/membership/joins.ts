@@ -3,16 +3,16 @@
  * random walk. In a larger one, only a few members may dial an address (diallers.ts), so a join names one of these members,
  * and travels up that member's broadcast tree (PROTOCOL 6.15).
  */
-import type { Outbox } from '../dissemination/outbox.js';
-import type { Address, Join } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { PeerConnection } from '../state/peers.js';
-import { pick, pickMany } from '../state/random.js';
-import { diallerCount, diallersOf, networkOf } from './diallers.js';
-import { targetDegree } from './target-degree.js';
-import type { WaysOut } from './ways-out.js';
+import type { Outbox } from '../dissemination/outbox.ts';
+import type { Address, Join } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { pick, pickMany } from '../state/random.ts';
+import { diallerCount, diallersOf, networkOf } from './diallers.ts';
+import { targetDegree } from './target-degree.ts';
+import type { WaysOut } from './ways-out.ts';
 
 /** The connections that a node lacks: in its zone, and in all. */
 export interface Lack {

@@ -8,12 +8,12 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import { decodeLostPeers, encodeLostPeers } from '../format/lost-peers.js';
-import { modeLabel } from '../format/member-mode.js';
-import { decodeBundleReferences } from '../format/node-lists.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { kinds } from '../format/bundle.ts';
+import { decodeLostPeers, encodeLostPeers } from '../format/lost-peers.ts';
+import { modeLabel } from '../format/member-mode.ts';
+import { decodeBundleReferences } from '../format/node-lists.ts';
+import { limits } from '../limits.ts';
 
 /** The peers named by the newest record of the core. */
 function lostPeersOf(rig: CoreRig): string[] {

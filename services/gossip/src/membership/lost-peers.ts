@@ -2,15 +2,15 @@
  * Publishes which peers of this node no longer answer, with the newest bundle known of each (PROTOCOL 8.12), and tells the failure
  * detector what other nodes report. A report is valid until the lost node publishes another bundle.
  */
-import { kinds } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { decodeLostPeers, encodeLostPeers, type LostPeer } from '../format/lost-peers.js';
-import type { PeerLoss } from '../input.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
+import { kinds } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { decodeLostPeers, encodeLostPeers, type LostPeer } from '../format/lost-peers.ts';
+import type { PeerLoss } from '../input.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
 
 export interface LostPeersListener {
   publish(payload: Uint8Array): void;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
-import { peerCloseCodes } from './connection-manager.js';
-import { targetDegree } from './target-degree.js';
+import { CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
+import { peerCloseCodes } from './connection-manager.ts';
+import { targetDegree } from './target-degree.ts';
 
 const peers = Array.from({ length: 40 }, (_, i) => toyKey(4, i + 1));
 const walker = '10.3.0.1:9740';

@@ -4,20 +4,20 @@
  * more peer now and then so that the halves of a partition find each other again. ways-out.ts and branches.ts have the rules
  * for nodes behind routers.
  */
-import type { Outbox } from '../dissemination/outbox.js';
-import type { EngineStatistics } from '../engine-statistics.js';
-import type { Address, BranchMessage, Join } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { PeerConnection } from '../state/peers.js';
-import { pickMany, randomBetween } from '../state/random.js';
-import { AddressBook } from './address-book.js';
-import { isAddress, isLocalAddress, isPublicAddress, privateRangeOf } from './address-scope.js';
-import { Branches } from './branches.js';
-import { type ConnectionManager, peerCloseCodes } from './connection-manager.js';
-import { isOwnJoin, Joins } from './joins.js';
-import { targetDegree } from './target-degree.js';
-import { WaysOut } from './ways-out.js';
+import type { Outbox } from '../dissemination/outbox.ts';
+import type { EngineStatistics } from '../engine-statistics.ts';
+import type { Address, BranchMessage, Join } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { pickMany, randomBetween } from '../state/random.ts';
+import { AddressBook } from './address-book.ts';
+import { isAddress, isLocalAddress, isPublicAddress, privateRangeOf } from './address-scope.ts';
+import { Branches } from './branches.ts';
+import { type ConnectionManager, peerCloseCodes } from './connection-manager.ts';
+import { isOwnJoin, Joins } from './joins.ts';
+import { targetDegree } from './target-degree.ts';
+import { WaysOut } from './ways-out.ts';
 
 export class Overlay {
   readonly #context: Context;

@@ -3,12 +3,12 @@
  * program needs to wait only for the refutation of a false report. A node notifies people of a failure, so a node leaves a
  * crashed process as much time to restart as a silent process has.
  */
-import type { NodeId } from '../format/bytes.js';
-import { isProgram } from '../format/member-mode.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import { reportsRefusal } from './lost-peers.js';
+import type { NodeId } from '../format/bytes.ts';
+import { isProgram } from '../format/member-mode.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import { reportsRefusal } from './lost-peers.ts';
 
 /** To be called for each report of the origin's loss. */
 export function noteRefusal({ origins }: Context, origin: Origin, reporterId: NodeId): void {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
+import { CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
 
 const address = (i: number) => `10.2.0.${i}:9740`;
 const rememberedBy = (rig: CoreRig) => rig.engine.rememberedPeers().map((peer) => peer.address);

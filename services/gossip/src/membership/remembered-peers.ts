@@ -2,11 +2,11 @@
  * The addresses of recent peers, which outlast the process and do not expire (PROTOCOL 6.11). With these addresses, a
  * network stays together after its seeds have gone. Their number is limited, and they are never sent to other nodes.
  */
-import type { NodeId } from '../format/bytes.js';
-import type { Address } from '../format/message.js';
-import type { RememberedPeer } from '../input.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
+import type { NodeId } from '../format/bytes.ts';
+import type { Address } from '../format/message.ts';
+import type { RememberedPeer } from '../input.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
 
 export class RememberedPeers {
   readonly #context: Context;

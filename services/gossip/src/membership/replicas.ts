@@ -1,9 +1,9 @@
 /** Decides when an absent replica is forgotten (PROTOCOL 8.23). Each member decides by itself, so a rollout costs no record. */
-import { kinds } from '../format/bundle.js';
-import { readDescriptorLabels } from '../format/descriptor.js';
-import { isProgram, isReplica } from '../format/member-mode.js';
-import { limits } from '../limits.js';
-import type { Origin } from '../state/origin.js';
+import { kinds } from '../format/bundle.ts';
+import { readDescriptorLabels } from '../format/descriptor.ts';
+import { isProgram, isReplica } from '../format/member-mode.ts';
+import { limits } from '../limits.ts';
+import type { Origin } from '../state/origin.ts';
 
 /** Call this function when a new descriptor of the origin is current. */
 export function noteReplica(origin: Origin): void {

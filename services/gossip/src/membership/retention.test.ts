@@ -7,9 +7,9 @@ import {
   farewellRecord,
   firstBundleOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import type { CredentialFacts } from '../format/credential.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import type { CredentialFacts } from '../format/credential.ts';
 
 const absent = toyKey(17, 1);
 const dayMs = 86_400_000;

@@ -1,5 +1,5 @@
-import type { EngineConfig } from '../config.js';
-import { limits } from '../limits.js';
+import type { EngineConfig } from '../config.ts';
+import { limits } from '../limits.ts';
 
 /** Connections that a node seeks in a network of `members`, itself included (PROTOCOL 6.1). */
 export function targetDegree(members: number, connections: EngineConfig['connections']): number {

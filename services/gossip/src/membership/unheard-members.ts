@@ -5,11 +5,11 @@
  * overdue says nothing about the present. This node reports no state of such a member, and asks all members for a sample.
  * A peer's opinion is not needed, so no single peer can make a newcomer call a healthy member failed.
  */
-import type { NodeId } from '../format/bytes.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import { lostPeersOf } from './lost-peers.js';
+import type { NodeId } from '../format/bytes.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import { lostPeersOf } from './lost-peers.ts';
 
 export interface UnheardMembersListener {
   /** Asks every idle member for one sample. */

@@ -6,10 +6,10 @@ import {
   descriptorRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
-import { kinds } from '../format/bundle.js';
-import { decodeSample, encodeSample } from '../format/sample.js';
+} from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
+import { kinds } from '../format/bundle.ts';
+import { decodeSample, encodeSample } from '../format/sample.ts';
 
 const others = [toyKey(10, 1), toyKey(10, 2), toyKey(10, 3)];
 

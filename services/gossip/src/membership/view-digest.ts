@@ -2,12 +2,12 @@
  * Compares membership views (PROTOCOL 10): each sample carries a digest of the members that its origin has settled on, so
  * that every node knows how many different views exist.
  */
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import { viewDigestBytes } from '../format/sample.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import { viewDigestBytes } from '../format/sample.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
 
 const maxFormerKeys = 64;
 

@@ -3,18 +3,18 @@
  * two connections to reachable nodes, its ways out, and asks these nodes not to close them. In a branch of many hosts, only
  * the hosts with the smallest ids keep ways out, so that the connections on the uplink do not grow with the branch.
  */
-import type { Outbox } from '../dissemination/outbox.js';
-import { type NodeId, toHex } from '../format/bytes.js';
-import { protocolCapabilities } from '../format/capabilities.js';
-import type { Address, BranchRole } from '../format/message.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { PeerConnection } from '../state/peers.js';
-import { pick } from '../state/random.js';
-import type { AddressBook } from './address-book.js';
-import { isPublicAddress } from './address-scope.js';
-import { hashText, mix, networkOf } from './diallers.js';
+import type { Outbox } from '../dissemination/outbox.ts';
+import { type NodeId, toHex } from '../format/bytes.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import type { Address, BranchRole } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { pick } from '../state/random.ts';
+import type { AddressBook } from './address-book.ts';
+import { isPublicAddress } from './address-scope.ts';
+import { hashText, mix, networkOf } from './diallers.ts';
 
 export class WaysOut {
   readonly #context: Context;

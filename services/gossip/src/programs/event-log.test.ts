@@ -6,11 +6,11 @@ import {
   descriptorRecord,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { type BundleRecord, kinds } from '../format/bundle.js';
-import { decodeBatchHeader, encodeBatch, eventsKind } from '../format/events.js';
-import { encodeFarewell } from '../format/farewell.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { type BundleRecord, kinds } from '../format/bundle.ts';
+import { decodeBatchHeader, encodeBatch, eventsKind } from '../format/events.ts';
+import { encodeFarewell } from '../format/farewell.ts';
+import { limits } from '../limits.ts';
 
 const program = toyKey(1, 2);
 const introduction = [credentialRecord(program), descriptorRecord('program'), sampleRecord()];

@@ -5,21 +5,21 @@
  * supersedes it. Therefore every member keeps the recent batches in a log, and answers a graft with them. A member that sees
  * batch 7 after batch 5 grafts its peers in turn until one sends batch 6. Anti-entropy brings a missing last batch.
  */
-import { isTooBusyForRepair } from '../admission/program-limits.js';
-import type { Outbox } from '../dissemination/outbox.js';
-import type { ProgramQueue } from '../dissemination/program-queue.js';
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { type BatchHeader, batchHeaderOf, eventsKind } from '../format/events.js';
-import { batchCountOf } from '../format/farewell.js';
-import type { BundleId } from '../format/message.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from '../state/bounded-map.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { PeerConnection } from '../state/peers.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import { type Batch, EventRun } from './event-run.js';
+import { isTooBusyForRepair } from '../admission/program-limits.ts';
+import type { Outbox } from '../dissemination/outbox.ts';
+import type { ProgramQueue } from '../dissemination/program-queue.ts';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { type BatchHeader, batchHeaderOf, eventsKind } from '../format/events.ts';
+import { batchCountOf } from '../format/farewell.ts';
+import type { BundleId } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
+import { type Batch, EventRun } from './event-run.ts';
 
 interface LoggedBatch extends Batch {
   readonly run: EventRun;

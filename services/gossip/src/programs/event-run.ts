@@ -1,8 +1,8 @@
 /** The batches of events of one incarnation of an origin: which batch is next, and the recent batches (PROTOCOL 7.16). */
-import type { NodeId } from '../format/bytes.js';
-import { eventsKind } from '../format/events.js';
-import type { EngineEvent } from '../output.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
+import type { NodeId } from '../format/bytes.ts';
+import { eventsKind } from '../format/events.ts';
+import type { EngineEvent } from '../output.ts';
+import type { StoredBundle } from '../state/stored-bundle.ts';
 
 export interface Batch {
   readonly number: number;

@@ -2,10 +2,10 @@
  * Gives this program its turns to send events or changed values (PROTOCOL 7.15). The program asks for a turn, and collects what
  * it has until the turn comes. So a lone event leaves at once, and a burst shares one signature.
  */
-import type { BundleRecord } from '../format/bundle.js';
-import { encodeBatch, eventsKind, type ProgramEvent } from '../format/events.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
+import type { BundleRecord } from '../format/bundle.ts';
+import { encodeBatch, eventsKind, type ProgramEvent } from '../format/events.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
 
 /** Other senders may finish, so a long wait is computed anew after this time. */
 const maxWaitMs = 100;

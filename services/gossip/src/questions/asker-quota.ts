@@ -1,7 +1,7 @@
 /** What a node remembers of a member that asks questions: its rate limits, and the questions seen (PROTOCOL 7.9). */
-import type { Question } from '../format/message.js';
-import { limits } from '../limits.js';
-import { TokenBucket } from '../state/token-bucket.js';
+import type { Question } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { TokenBucket } from '../state/token-bucket.ts';
 
 /** Questions may overtake each other by this many numbers. */
 const windowSize = 64;

@@ -3,14 +3,14 @@
  * question or an answer leaves only while the transport has little for the peer, and at a limited rate. A heartbeat or an
  * urgent record then waits for at most one burst and one answer.
  */
-import { noteBackgroundMessage, unsentBackgroundBytes } from '../dissemination/background-window.js';
-import type { Outbox } from '../dissemination/outbox.js';
-import { toHex } from '../format/bytes.js';
-import type { Answer, Question } from '../format/message.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { PeerConnection } from '../state/peers.js';
-import { TokenBucket } from '../state/token-bucket.js';
+import { noteBackgroundMessage, unsentBackgroundBytes } from '../dissemination/background-window.ts';
+import type { Outbox } from '../dissemination/outbox.ts';
+import { toHex } from '../format/bytes.ts';
+import type { Answer, Question } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { TokenBucket } from '../state/token-bucket.ts';
 
 /** The waiting messages of one asker for one peer. */
 interface Queue {

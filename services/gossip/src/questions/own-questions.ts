@@ -2,11 +2,11 @@
  * Follows the questions of this node: collects their answers, asks silent members again, and ends them (PROTOCOL 7.10).
  * Beyond the quota, questions wait for their turn.
  */
-import type { NodeId } from '../format/bytes.js';
-import type { Input } from '../input.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import { TokenBucket } from '../state/token-bucket.js';
+import type { NodeId } from '../format/bytes.ts';
+import type { Input } from '../input.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import { TokenBucket } from '../state/token-bucket.ts';
 
 type Submission = Extract<Input, { type: 'question-submitted' }>;
 type Send = (number: number, asked: readonly Uint8Array[], payload: Uint8Array) => void;

@@ -5,19 +5,19 @@
  * node remembers the peer that delivered the question first, and sends every answer to that peer. No node learns an address,
  * opens a connection or stores an answer. Each relay verifies both signatures, so a member can spend only its own quota.
  */
-import { equalBytes, fromHex, type NodeId, toHex } from '../format/bytes.js';
-import { protocolCapabilities } from '../format/capabilities.js';
-import type { Answer, Question } from '../format/message.js';
-import { signingInputOfExchange } from '../format/exchange.js';
-import type { QuestionId } from '../input.js';
-import { isProgramCertificate } from '../format/spiffe-id.js';
-import { limits } from '../limits.js';
-import type { Context } from '../state/context.js';
-import type { Origin } from '../state/origin.js';
-import type { PeerConnection } from '../state/peers.js';
-import { TokenBucket } from '../state/token-bucket.js';
-import { AskerQuota } from './asker-quota.js';
-import { approximateBytes, type BackgroundQueue } from './background-queue.js';
+import { equalBytes, fromHex, type NodeId, toHex } from '../format/bytes.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import type { Answer, Question } from '../format/message.ts';
+import { signingInputOfExchange } from '../format/exchange.ts';
+import type { QuestionId } from '../input.ts';
+import { isProgramCertificate } from '../format/spiffe-id.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import { TokenBucket } from '../state/token-bucket.ts';
+import { AskerQuota } from './asker-quota.ts';
+import { approximateBytes, type BackgroundQueue } from './background-queue.ts';
 
 export interface QuestionRelayListener {
   /** A verified answer to a question of this node has arrived. */

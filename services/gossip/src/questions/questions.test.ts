@@ -1,6 +1,6 @@
 /** Questions and answers at a relay and at the asker (PROTOCOL 7.7 to 7.11). */
 import { expect, it } from 'vitest';
-import { toySign } from '../../../../test/protocol/simulator/src/toy-crypto.js';
+import { toySign } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
 import {
   bundleOf,
   clusterTag,
@@ -11,12 +11,12 @@ import {
   sampleRecord,
   type ToyKey,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import { encodeCapabilities } from '../format/capabilities.js';
-import type { Answer, Question } from '../format/message.js';
-import { signingInputOfExchange } from '../format/exchange.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { kinds } from '../format/bundle.ts';
+import { encodeCapabilities } from '../format/capabilities.ts';
+import type { Answer, Question } from '../format/message.ts';
+import { signingInputOfExchange } from '../format/exchange.ts';
+import { limits } from '../limits.ts';
 
 const [left, right, earlier, far] = [1, 2, 3, 4].map((i) => toyKey(31, i)) as [ToyKey, ToyKey, ToyKey, ToyKey];
 const payload = Uint8Array.of(7);

@@ -1,9 +1,9 @@
 /** Connects the parts that ask members and relay their answers (PROTOCOL 7.7 to 7.11). */
-import type { Outbox } from '../dissemination/outbox.js';
-import type { Context } from '../state/context.js';
-import { BackgroundQueue } from './background-queue.js';
-import { OwnQuestions } from './own-questions.js';
-import { QuestionRelay, type QuestionRelayListener } from './question-relay.js';
+import type { Outbox } from '../dissemination/outbox.ts';
+import type { Context } from '../state/context.ts';
+import { BackgroundQueue } from './background-queue.ts';
+import { OwnQuestions } from './own-questions.ts';
+import { QuestionRelay, type QuestionRelayListener } from './question-relay.ts';
 
 export class Questions {
   readonly queue: BackgroundQueue;

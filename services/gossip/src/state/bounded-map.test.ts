@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { BoundedMap } from './bounded-map.js';
+import { BoundedMap } from './bounded-map.ts';
 
 it('evicts the entry that was set longest ago', () => {
   const evicted: string[] = [];

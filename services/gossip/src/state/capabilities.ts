@@ -1,12 +1,12 @@
 /** Tracks which nodes have announced a kind of record or a capability (PROTOCOL 4.14). A node that has announced nothing has none. */
-import type { EngineConfig } from '../config.js';
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import { equalBytes, type NodeId } from '../format/bytes.js';
-import { type Capabilities, decodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
-import { eventsKind } from '../format/events.js';
-import type { Origin } from './origin.js';
-import type { OriginTable } from './origins.js';
-import type { PeerConnection, PeerTable } from './peers.js';
+import type { EngineConfig } from '../config.ts';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import { equalBytes, type NodeId } from '../format/bytes.ts';
+import { type Capabilities, decodeCapabilities, protocolCapabilities } from '../format/capabilities.ts';
+import { eventsKind } from '../format/events.ts';
+import type { Origin } from './origin.ts';
+import type { OriginTable } from './origins.ts';
+import type { PeerConnection, PeerTable } from './peers.ts';
 
 /** The number of a kind, or the name of a capability. */
 export type Capability = number | string;

@@ -2,8 +2,8 @@
  * The time in which a node that has just started fetches a large network (PROTOCOL 9.8). What it knows of the others is
  * incomplete and partly old, so it does not judge them meanwhile. A process has this phase at most once.
  */
-import { limits } from '../limits.js';
-import type { Output } from '../output.js';
+import { limits } from '../limits.ts';
+import type { Output } from '../output.ts';
 
 export class CatchUpPhase {
   readonly #emit: (output: Output) => void;

@@ -1,23 +1,23 @@
 /** State that the parts of the engine share: what is known, the time of this step, and its outputs. */
-import type { EngineConfig } from '../config.js';
-import { type Allocator, SlabAllocator } from '../format/allocator.js';
-import { fromHex } from '../format/bytes.js';
-import type { Address } from '../format/message.js';
-import type { Now } from '../input.js';
-import { limits, type ReportedLimit, untilTickMs } from '../limits.js';
-import type { Output } from '../output.js';
-import { AnnouncedCapabilities } from './capabilities.js';
-import { CatchUpPhase } from './catch-up-phase.js';
-import { OriginTable } from './origins.js';
-import { PeerTable } from './peers.js';
-import { ProgramBudget } from './program-budget.js';
-import { PendingRequests } from './requests.js';
-import { Rest } from './rest.js';
-import { ScrapePace } from './scrape-pace.js';
-import { RevokedSet } from './revoked.js';
-import { Slowdown } from './slowdown.js';
-import { Timers } from './timers.js';
-import { Zone } from './zone.js';
+import type { EngineConfig } from '../config.ts';
+import { type Allocator, SlabAllocator } from '../format/allocator.ts';
+import { fromHex } from '../format/bytes.ts';
+import type { Address } from '../format/message.ts';
+import type { Now } from '../input.ts';
+import { limits, type ReportedLimit, untilTickMs } from '../limits.ts';
+import type { Output } from '../output.ts';
+import { AnnouncedCapabilities } from './capabilities.ts';
+import { CatchUpPhase } from './catch-up-phase.ts';
+import { OriginTable } from './origins.ts';
+import { PeerTable } from './peers.ts';
+import { ProgramBudget } from './program-budget.ts';
+import { PendingRequests } from './requests.ts';
+import { Rest } from './rest.ts';
+import { ScrapePace } from './scrape-pace.ts';
+import { RevokedSet } from './revoked.ts';
+import { Slowdown } from './slowdown.ts';
+import { Timers } from './timers.ts';
+import { Zone } from './zone.ts';
 
 export class Context {
   readonly config: EngineConfig;

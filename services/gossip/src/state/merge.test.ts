@@ -8,10 +8,10 @@ import {
   sampleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import { decodeBundle, kinds } from '../format/bundle.js';
+} from '../../../../test/support/core-rig.ts';
+import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import { decodeBundle, kinds } from '../format/bundle.ts';
 
 const peer = toyKey(1, 1);
 const other = toyKey(1, 2);

@@ -2,11 +2,11 @@
  * Merges a bundle into what is stored of its origin (PROTOCOL 4.2): for each kind the newest record wins, and a new
  * incarnation supersedes all records of older ones. Beyond the limits of an origin, the oldest bundles are dropped.
  */
-import { type DecodedBundle, kinds } from '../format/bundle.js';
-import type { RejectionReason } from '../format/rejection-reason.js';
-import { limits } from '../limits.js';
-import type { Origin } from './origin.js';
-import type { StoredBundle } from './stored-bundle.js';
+import { type DecodedBundle, kinds } from '../format/bundle.ts';
+import type { RejectionReason } from '../format/rejection-reason.ts';
+import { limits } from '../limits.ts';
+import type { Origin } from './origin.ts';
+import type { StoredBundle } from './stored-bundle.ts';
 
 const empty: readonly number[] = [];
 

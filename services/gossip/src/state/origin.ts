@@ -1,11 +1,11 @@
 /** What a node stores of one origin. */
-import { isSampleKind, isVolatileKind, kinds } from '../format/bundle.js';
-import { type NodeId, nodeIdBytes, readInt32BE } from '../format/bytes.js';
-import type { CredentialFacts } from '../format/credential.js';
-import type { MemberState } from '../output.js';
-import type { PeerConnection } from './peers.js';
-import type { ProgramAccount } from './program-budget.js';
-import type { StoredBundle } from './stored-bundle.js';
+import { isSampleKind, isVolatileKind, kinds } from '../format/bundle.ts';
+import { type NodeId, nodeIdBytes, readInt32BE } from '../format/bytes.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import type { MemberState } from '../output.ts';
+import type { PeerConnection } from './peers.ts';
+import type { ProgramAccount } from './program-budget.ts';
+import type { StoredBundle } from './stored-bundle.ts';
 
 /** A credential that was admitted. */
 export interface VerifiedCredential {

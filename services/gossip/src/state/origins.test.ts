@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { toyCredential, toyCredentialFacts, toyKey } from '../../../../test/protocol/simulator/src/toy-crypto.js';
-import { limits } from '../limits.js';
-import { seededRandom } from './random.js';
-import { compareBytes, fromHex } from '../format/bytes.js';
-import type { CredentialFacts } from '../format/credential.js';
-import { OriginTable } from './origins.js';
+import { toyCredential, toyCredentialFacts, toyKey } from '../../../../test/protocol/simulator/src/toy-crypto.ts';
+import { limits } from '../limits.ts';
+import { seededRandom } from './random.ts';
+import { compareBytes, fromHex } from '../format/bytes.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import { OriginTable } from './origins.ts';
 
 const bytes = toyCredential(toyKey(1, 1));
 const credential = { bytes, facts: toyCredentialFacts(bytes) as CredentialFacts };

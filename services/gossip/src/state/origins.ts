@@ -2,12 +2,12 @@
  * The table of origins. It finds one by the bytes of its id without converting them to text, and keeps them ordered by id
  * for digests. A forgotten origin leaves a tombstone, so that an old copy of a bundle does not bring it back.
  */
-import { fromHex, type NodeId, nodeIdBytes, readInt32BE, toHex } from '../format/bytes.js';
-import type { BundleId } from '../format/message.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from './bounded-map.js';
-import { Origin, type VerifiedCredential } from './origin.js';
-import type { StoredBundle } from './stored-bundle.js';
+import { fromHex, type NodeId, nodeIdBytes, readInt32BE, toHex } from '../format/bytes.ts';
+import type { BundleId } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from './bounded-map.ts';
+import { Origin, type VerifiedCredential } from './origin.ts';
+import type { StoredBundle } from './stored-bundle.ts';
 
 export interface Tombstone {
   /** Only bundles beyond this (incarnation, sequence) are admitted. */

@@ -6,9 +6,9 @@ import {
   maxDatagramBytes,
   sampleOf,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
-import { PeerConnection, PeerTable } from './peers.js';
+} from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
+import { PeerConnection, PeerTable } from './peers.ts';
 
 const node = toyKey(3, 1);
 const walker = '10.3.0.7:9740';

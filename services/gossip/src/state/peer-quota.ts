@@ -2,8 +2,8 @@
  * Rate limits of one peer. They belong to its node, not to a connection: a node does not
  * get a new quota by reconnecting (PROTOCOL 11.3).
  */
-import { limits } from '../limits.js';
-import { TokenBucket } from './token-bucket.js';
+import { limits } from '../limits.ts';
+import { TokenBucket } from './token-bucket.ts';
 
 export class PeerQuota {
   /** Bytes of bundles sent to it for anti-entropy and grafts (PROTOCOL 9.5). */

@@ -1,12 +1,12 @@
 /** The connections of this node and the state of each. */
-import type { Channel, ConnectionId, Input } from '../input.js';
-import type { NodeId } from '../format/bytes.js';
-import type { CredentialFacts } from '../format/credential.js';
-import type { Address, Hello } from '../format/message.js';
-import { limits } from '../limits.js';
-import { BoundedMap } from './bounded-map.js';
-import type { StoredBundle } from './stored-bundle.js';
-import { PeerQuota } from './peer-quota.js';
+import type { Channel, ConnectionId, Input } from '../input.ts';
+import type { NodeId } from '../format/bytes.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import type { Address, Hello } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import { BoundedMap } from './bounded-map.ts';
+import type { StoredBundle } from './stored-bundle.ts';
+import { PeerQuota } from './peer-quota.ts';
 
 /** Progress of the comparison of the whole store with a new peer (PROTOCOL 9.6). */
 export interface CatchUp {

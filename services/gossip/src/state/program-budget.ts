@@ -6,7 +6,7 @@
  * thousandth each, and a slow sender leaves the rest of its share to the others. Every member sees the same bundles, and so
  * computes about the same backlogs: a sender waits until its own backlog is gone, and a relay refuses a backlog that is too long.
  */
-import { limits } from '../limits.js';
+import { limits } from '../limits.ts';
 
 /** What one origin has used. Only an origin that has published as a program has an account. */
 export class ProgramAccount {

@@ -1,5 +1,5 @@
 /** Random choices from an injected generator. */
-import type { Random } from '../config.js';
+import type { Random } from '../config.ts';
 
 /** Uniform in [min, max). */
 export function randomBetween(random: Random, min: number, max: number): number {

@@ -1,7 +1,7 @@
 /** Requests to the driver that it answers in a later step: signatures, and verdicts on signatures and credentials. */
-import type { CredentialVerdict } from '../format/credential.js';
-import type { Input, RequestId } from '../input.js';
-import type { EngineRequest } from '../output.js';
+import type { CredentialVerdict } from '../format/credential.ts';
+import type { Input, RequestId } from '../input.ts';
+import type { EngineRequest } from '../output.ts';
 
 type Answer = Extract<Input, { readonly request: RequestId }>;
 

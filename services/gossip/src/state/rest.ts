@@ -3,8 +3,8 @@
  * to publish, but uses only one turn a minute. A reader or a lost peer ends the rest of all nodes. Each node then uses
  * its next turn, so the network never exceeds `maxSamplesPerSecond`.
  */
-import { limits } from '../limits.js';
-import type { Timers } from './timers.js';
+import { limits } from '../limits.ts';
+import type { Timers } from './timers.ts';
 
 export class Rest {
   isActive = false;

@@ -1,7 +1,7 @@
 /** The nodes and leaf keys that an operator has revoked (PROTOCOL 5.14). This node never counts as one of them. */
-import type { NodeId } from '../format/bytes.js';
-import type { CredentialFacts } from '../format/credential.js';
-import type { RevokedIds } from '../input.js';
+import type { NodeId } from '../format/bytes.ts';
+import type { CredentialFacts } from '../format/credential.ts';
+import type { RevokedIds } from '../input.ts';
 
 export class RevokedSet {
   readonly #self: NodeId;

@@ -3,9 +3,9 @@
  * `sparse` and `rests`, so that the other nodes publish every sample. If it announces a pace instead, such as
  * `scraped-30`, they publish one sample in that many seconds.
  */
-import { limits } from '../limits.js';
-import type { AnnouncedCapabilities } from './capabilities.js';
-import type { OriginTable } from './origins.js';
+import { limits } from '../limits.ts';
+import type { AnnouncedCapabilities } from './capabilities.ts';
+import type { OriginTable } from './origins.ts';
 
 /** The multiples of the interval at which an idle node measures, from the second one up to a minute. */
 const pacesMs = [30_000, 45_000, 60_000] as const;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { CoreRig, firstBundleOf, messagesOfType, toyKey } from '../../../../test/support/core-rig.js';
-import { fromHex } from '../format/bytes.js';
-import { limits } from '../limits.js';
+import { CoreRig, firstBundleOf, messagesOfType, toyKey } from '../../../../test/support/core-rig.ts';
+import { fromHex } from '../format/bytes.ts';
+import { limits } from '../limits.ts';
 
 function startLaggingNode(lags: number, members: number = limits.minSlowdownMembers) {
   const rig = new CoreRig();

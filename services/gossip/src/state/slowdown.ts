@@ -2,8 +2,8 @@
  * Slows down a node that keeps falling behind (PROTOCOL 8.19). At full speed, overload feeds itself: late bundles cause
  * grafts, duplicates, suspicions and roll calls, which make the next bundles later still.
  */
-import { limits } from '../limits.js';
-import type { Output } from '../output.js';
+import { limits } from '../limits.ts';
+import type { Output } from '../output.ts';
 
 export class Slowdown {
   /** The factor by which the node lengthens its intervals and its timeouts. It is a power of two. */

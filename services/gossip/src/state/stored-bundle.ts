@@ -1,5 +1,5 @@
 /** A bundle as a node keeps it, in its store and in the queues of its peers. */
-import type { DecodedBundle } from '../format/bundle.js';
+import type { DecodedBundle } from '../format/bundle.ts';
 
 export interface StoredBundle {
   readonly bundle: DecodedBundle;

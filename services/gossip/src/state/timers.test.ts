@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Timers } from './timers.js';
+import { Timers } from './timers.ts';
 
 it('lets periodic work wait for the tolerance, and nothing else', () => {
   const timers = new Timers();

@@ -12,8 +12,8 @@ import {
   sampleOf,
   sampleRecord,
   toyKey,
-} from '../../../../test/support/core-rig.js';
-import { limits } from '../limits.js';
+} from '../../../../test/support/core-rig.ts';
+import { limits } from '../limits.ts';
 
 const advertise = '10.3.0.9:9740';
 const [near, far] = [{ zone: 'a' }, { zone: 'b' }];

@@ -1,9 +1,9 @@
 /** The zone of this node and its members, by the labels that nodes publish (PROTOCOL 6.10). */
-import { kinds } from '../format/bundle.js';
-import type { NodeId } from '../format/bytes.js';
-import { readZone } from '../format/descriptor.js';
-import type { Origin } from './origin.js';
-import type { OriginTable } from './origins.js';
+import { kinds } from '../format/bundle.ts';
+import type { NodeId } from '../format/bytes.ts';
+import { readZone } from '../format/descriptor.ts';
+import type { Origin } from './origin.ts';
+import type { OriginTable } from './origins.ts';
 
 export class Zone {
   readonly #origins: OriginTable;

@@ -1,8 +1,8 @@
 import { submissionLimits } from '@starling/gossip';
 import { kinds, limits } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { CoreRig } from '../../../../test/support/core-rig.js';
-import { recordKinds } from '../record-kind-list.js';
+import { CoreRig } from '../../../../test/support/core-rig.ts';
+import { recordKinds } from '../record-kind-list.ts';
 
 it.each([1, 2, 3, 4, 5, 6])('an origin whose reports fill their room keeps every record (order %i)', (seed) => {
   const room = limits.maxOriginBytes - 2 * limits.maxBundleBytes;

@@ -7,7 +7,7 @@
 import type { Result } from '@starling/gossip/format';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature } from '../core/feature/feature.js';
+import type { Feature } from '../core/feature/feature.ts';
 
 interface ChartGap {
   readonly subject: string;

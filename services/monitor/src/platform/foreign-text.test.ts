@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { plantedSecrets } from '../traffic/examination/secrets.fixture.js';
-import { entranceNameOf } from '../traffic/entrances/names.js';
+import { plantedSecrets } from '../traffic/examination/secrets.fixture.ts';
+import { entranceNameOf } from '../traffic/entrances/names.ts';
 import {
   keepCommonWords,
   maxQuotationBytes,
@@ -8,7 +8,7 @@ import {
   quoteForeignText,
   quoteSitePath,
   withoutAddresses,
-} from './foreign-text.js';
+} from './foreign-text.ts';
 
 it.each([
   ['dial tcp 10.96.12.34:443: i/o timeout', 'dial tcp ADDRESS:443: i/o timeout'],

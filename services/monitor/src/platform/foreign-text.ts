@@ -14,12 +14,12 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
-import { gap, introducesName, withoutValues } from './foreign-text/values.js';
-import { isCommonWord } from './foreign-text/vocabulary.js';
-import { isExceptionName, mayQuote, type Place } from './foreign-text/words.js';
+import { gap, introducesName, withoutValues } from './foreign-text/values.ts';
+import { isCommonWord } from './foreign-text/vocabulary.ts';
+import { isExceptionName, mayQuote, type Place } from './foreign-text/words.ts';
 
-export { quoteLabel } from './foreign-text/labels.js';
-export { quoteFilePath, quoteSitePath } from './foreign-text/paths.js';
+export { quoteLabel } from './foreign-text/labels.ts';
+export { quoteFilePath, quoteSitePath } from './foreign-text/paths.ts';
 export { withoutAddresses };
 
 export const maxQuotationBytes = 200;

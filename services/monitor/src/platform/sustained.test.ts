@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Sustained, SustainedSet } from './sustained.js';
+import { Sustained, SustainedSet } from './sustained.ts';
 
 const delays = { forMs: 2, keepMs: 1 };
 

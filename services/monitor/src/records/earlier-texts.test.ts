@@ -1,10 +1,10 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { isEndingUnknown, isScaledToZeroIn, podFactsOf, portFaultOf } from './earlier-texts.js';
-import { agreeOnReports } from './kubernetes/agreement.js';
-import type { ReportFacts } from './kubernetes/report-facts.js';
-import { describeProblem } from './kubernetes/report-texts.js';
-import { fact, type WorkloadReport, workloadsKind } from './kubernetes/workloads-record.js';
+import { isEndingUnknown, isScaledToZeroIn, podFactsOf, portFaultOf } from './earlier-texts.ts';
+import { agreeOnReports } from './kubernetes/agreement.ts';
+import type { ReportFacts } from './kubernetes/report-facts.ts';
+import { describeProblem } from './kubernetes/report-texts.ts';
+import { fact, type WorkloadReport, workloadsKind } from './kubernetes/workloads-record.ts';
 
 it.each<[string, ReportFacts]>([
   ['0 of 2 pods are ready', { desiredPods: 2 }],

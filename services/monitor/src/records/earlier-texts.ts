@@ -3,8 +3,8 @@
  * functions here read its text only if these facts are absent, as in a stored bundle or incident of an earlier release.
  */
 import { describeFinding, type Facts, factsOf, type Finding, gapReasonOf } from '@starling/contract';
-import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.js';
-import { obstacles, type PodFacts } from './kubernetes/report-facts.js';
+import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.ts';
+import { obstacles, type PodFacts } from './kubernetes/report-facts.ts';
 import {
   deletedText,
   describeChange,
@@ -15,8 +15,8 @@ import {
   scaledToZero,
   unendingRun,
   unreachablePods,
-} from './kubernetes/report-texts.js';
-import type { Report } from './kubernetes/reports.js';
+} from './kubernetes/report-texts.ts';
+import type { Report } from './kubernetes/reports.ts';
 
 /** Returns why pods do not run, given the report of a workload's problem or of a blocked machine. */
 export function podFactsOf(report: Pick<Report, 'reason' | 'facts'>): PodFacts {

@@ -7,7 +7,7 @@
  */
 import type { NodeStatus } from '@starling/contract';
 import { isPresent } from '@starling/telemetry/members/find-node';
-import type { NetworkSnapshot } from './finder-view.js';
+import type { NetworkSnapshot } from './finder-view.ts';
 
 /**
  * Hosts that were invited one after the other expire one after the other, and the first does not hear the later ones any

@@ -4,9 +4,9 @@
  */
 import { type CheckInfo, formatCount, formatMs, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.js';
+import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import type { FinderView } from './finder-view.js';
+import type { FinderView } from './finder-view.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import { derived } from '@starling/telemetry/records/derived';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { cutKind } from './cut-record.js';
-import { sideOf } from './side.js';
+import { cutKind } from './cut-record.ts';
+import { sideOf } from './side.ts';
 
 it.each([
   ['down', ['works'], 'down'],

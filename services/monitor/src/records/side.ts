@@ -7,12 +7,12 @@
  * does not reach the chat either, the state of these sites is unknown.
  */
 import { type NodeStatus, placesOf } from '@starling/contract';
-import { cutKind, type LineState } from './cut-record.js';
+import { cutKind, type LineState } from './cut-record.ts';
 import { derived } from '@starling/telemetry/records/derived';
-import { ownExpiryOf } from './expired-certificates.js';
-import type { FinderView } from './finder-view.js';
-import { workloadsKind } from './kubernetes/workloads-record.js';
-import { isSilent } from './stalls.js';
+import { ownExpiryOf } from './expired-certificates.ts';
+import type { FinderView } from './finder-view.ts';
+import { workloadsKind } from './kubernetes/workloads-record.ts';
+import { isSilent } from './stalls.ts';
 
 type View = Pick<FinderView, 'asOf' | 'nodes' | 'record'>;
 

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { currentViewOf, type FinderView } from '../core/findings/finder.js';
+import { currentViewOf, type FinderView } from '../core/findings/finder.ts';
 
 const nowMs = Date.UTC(2027, 0, 1);
 

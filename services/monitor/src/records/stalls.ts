@@ -11,10 +11,10 @@
  */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView, NetworkSnapshot } from './finder-view.js';
+import type { FinderView, NetworkSnapshot } from './finder-view.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { isShutOut } from './expired-certificates.js';
+import { isShutOut } from './expired-certificates.ts';
 
 /** A time in which the node's process did not run, although work was due. */
 export interface Stall {

@@ -1,8 +1,8 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { KubeConfig } from '@kubernetes/client-node';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { apiServerProbe } from './api-server-probe.js';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
+import { apiServerProbe } from './api-server-probe.ts';
 
 let api: FakeKubernetesApi;
 beforeEach(async () => void (api = await FakeKubernetesApi.start()));

@@ -4,7 +4,7 @@ import https from 'node:https';
 import { isIP } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { KubeConfig, V1EndpointSlice } from '@kubernetes/client-node';
-import type { ApiServerAnswer, ApiServerProbe } from '../platform/kubernetes/api-server.js';
+import type { ApiServerAnswer, ApiServerProbe } from '../platform/kubernetes/api-server.ts';
 import type { HostPort } from '@starling/runtime';
 
 /** This object is small, needs etcd, and has the own addresses of the API servers. */

@@ -1,9 +1,9 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { eventually } from '../../../../test/support/eventually.ts';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { evictionOf, machineOf, openCluster, podOf } from './cluster.js';
+import { evictionOf, machineOf, openCluster, podOf } from './cluster.ts';
 import { volumeClaims } from '@starling/telemetry/kubernetes/volume-claims';
 
 let api: FakeKubernetesApi;

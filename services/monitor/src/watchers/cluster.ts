@@ -8,16 +8,16 @@ import type {
   ClusterMachine,
   ClusterPod,
   ClusterWatch,
-} from '../platform/kubernetes/cluster.js';
-import { withoutAddresses } from '../platform/foreign-text.js';
+} from '../platform/kubernetes/cluster.ts';
+import { withoutAddresses } from '../platform/foreign-text.ts';
 import type { ApiServerError } from '@starling/network/kubernetes/api-server-error';
-import { awaitsCertManager } from './cert-manager-check.js';
+import { awaitsCertManager } from './cert-manager-check.ts';
 import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
-import { watchCollection } from './collection.js';
+import { watchCollection } from './collection.ts';
 import { Informer, type InformerOptions } from '@starling/telemetry/kubernetes/informer';
-import { endpointOf, watchOwnPods } from './own-pods.js';
-import { watchRoutes } from './routes.js';
-import { watchWorkloads } from './workloads.js';
+import { endpointOf, watchOwnPods } from './own-pods.ts';
+import { watchRoutes } from './routes.ts';
+import { watchWorkloads } from './workloads.ts';
 
 export interface DaemonSetOptions extends Pick<InformerOptions<V1Node, unknown>, 'nowMs' | 'random' | 'limits'> {
   readonly namespace: string;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { secondRunAfter } from './cron-schedule.js';
+import { secondRunAfter } from './cron-schedule.ts';
 
 it.each([
   ['0 3 * * 1-5', undefined, '2027-01-05T03:00:00.000Z'],

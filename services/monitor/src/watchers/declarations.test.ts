@@ -1,14 +1,14 @@
 /** From two versions of an object to the words of a message. */
 import type { V1Container, V1ObjectMeta, V1Service } from '@kubernetes/client-node';
-import type { ClusterWorkload, DeclaredObject } from '../platform/kubernetes/cluster.js';
+import type { ClusterWorkload, DeclaredObject } from '../platform/kubernetes/cluster.ts';
 import { expect, it } from 'vitest';
-import { DeclaredChanges } from '../kubernetes/workloads/declared-changes.js';
-import { describeChangeBriefly, toListedChange } from '../past/changes/change-types.js';
-import { changesOfObject } from '../past/changes/cluster-changes.js';
-import { GoodProbes } from '../past/changes/good-probes.js';
-import { wayBackOf } from '../past/changes/way-back.js';
-import { type WorkloadReport, workloadsKind } from '../records/kubernetes/workloads-record.js';
-import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.js';
+import { DeclaredChanges } from '../kubernetes/workloads/declared-changes.ts';
+import { describeChangeBriefly, toListedChange } from '../past/changes/change-types.ts';
+import { changesOfObject } from '../past/changes/cluster-changes.ts';
+import { GoodProbes } from '../past/changes/good-probes.ts';
+import { wayBackOf } from '../past/changes/way-back.ts';
+import { type WorkloadReport, workloadsKind } from '../records/kubernetes/workloads-record.ts';
+import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.ts';
 
 /** Without a manager, the object has only the entry of its installation, as after `kubectl scale`. */
 function metadataOf(manager?: string): V1ObjectMeta {

@@ -18,9 +18,9 @@ import {
   type DeclaredObject,
   podAnnotationsField,
   repositoryFieldOf,
-} from '../platform/kubernetes/cluster.js';
-import { withoutAddresses } from '../platform/foreign-text.js';
-import { nameOf } from './pods.js';
+} from '../platform/kubernetes/cluster.ts';
+import { withoutAddresses } from '../platform/foreign-text.ts';
+import { nameOf } from './pods.ts';
 
 /** The name of a field for people, and its value. A field without a value is left out. */
 type Field = readonly [name: string, value: string | undefined];

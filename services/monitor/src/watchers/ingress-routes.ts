@@ -1,8 +1,8 @@
 /** Reads Traefik's IngressRoute. The object has the same shape in both API groups. */
 import type { KubernetesObject } from '@kubernetes/client-node';
-import type { ClusterRoute, RouteRule } from '../platform/kubernetes/routes.js';
-import { routeMatchesOf } from '../traffic/entrances/traefik-rule.js';
-import { counterNamesOfIngressRoute } from './counter-names.js';
+import type { ClusterRoute, RouteRule } from '../platform/kubernetes/routes.ts';
+import { routeMatchesOf } from '../traffic/entrances/traefik-rule.ts';
+import { counterNamesOfIngressRoute } from './counter-names.ts';
 
 interface Backend {
   readonly name: string;

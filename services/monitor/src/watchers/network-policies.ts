@@ -1,8 +1,8 @@
 /** Reduces a NetworkPolicy to what a message can name. No address and no port is kept. */
 import type { V1NetworkPolicy } from '@kubernetes/client-node';
-import type { ClusterNetworkPolicy, TrafficRules } from '../platform/kubernetes/network-policies.js';
-import { hashOf, writerOfSpec } from './declarations.js';
-import { nameOf } from './pods.js';
+import type { ClusterNetworkPolicy, TrafficRules } from '../platform/kubernetes/network-policies.ts';
+import { hashOf, writerOfSpec } from './declarations.ts';
+import { nameOf } from './pods.ts';
 
 /** The API server fills in `policyTypes` if the owner has left the field out. */
 export function networkPolicyOf({ metadata = {}, spec }: V1NetworkPolicy): ClusterNetworkPolicy {

@@ -1,10 +1,10 @@
 /** Watches the pods of this node's machine, with the selector that each kubelet uses too. */
 import type { V1Pod } from '@kubernetes/client-node';
 import { metricsLabelsOf } from '@starling/telemetry/machine/metrics-labels';
-import type { OwnPod, OwnPodWatch, PodEndpoint } from '../platform/kubernetes/cluster.js';
+import type { OwnPod, OwnPodWatch, PodEndpoint } from '../platform/kubernetes/cluster.ts';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
-import { watchCollection, type WatchOptions } from './collection.js';
-import { nameOf } from './pods.js';
+import { watchCollection, type WatchOptions } from './collection.ts';
+import { nameOf } from './pods.ts';
 
 export function watchOwnPods(client: KubernetesClient, options: WatchOptions, machine: string): OwnPodWatch {
   const { namespaces, nowMs, random, limits = {} } = options;

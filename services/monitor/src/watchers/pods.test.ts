@@ -1,6 +1,6 @@
 import type { V1ContainerStatus, V1OwnerReference, V1Pod } from '@kubernetes/client-node';
 import { expect, it } from 'vitest';
-import { sumAmounts, workloadPodOf } from './pods.js';
+import { sumAmounts, workloadPodOf } from './pods.ts';
 
 const running = { ready: true, restartCount: 0, image: 'a', imageID: '', state: { running: {} } };
 const crashing = {

@@ -11,9 +11,9 @@ import type {
   Obstacle,
   PodState,
   WorkloadPod,
-} from '../platform/kubernetes/pods.js';
-import type { ClusterWorkload } from '../platform/kubernetes/cluster.js';
-import { withoutAddresses } from '../platform/foreign-text.js';
+} from '../platform/kubernetes/pods.ts';
+import type { ClusterWorkload } from '../platform/kubernetes/cluster.ts';
+import { withoutAddresses } from '../platform/foreign-text.ts';
 
 /** The label that a Deployment gives to its ReplicaSets and pods. */
 export const deploymentLabel = 'pod-template-hash';

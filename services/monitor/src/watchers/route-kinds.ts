@@ -5,7 +5,7 @@
 import type { V1APIGroupList, V1APIResourceList } from '@kubernetes/client-node';
 import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
-import { traefikGroups } from './ingress-routes.js';
+import { traefikGroups } from './ingress-routes.ts';
 import { requestObject, requestPage } from '@starling/telemetry/kubernetes/watch-request';
 
 export interface RouteKind {

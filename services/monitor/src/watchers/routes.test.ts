@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { eventually } from '../../../../test/support/eventually.ts';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { watchRoutes } from './routes.js';
+import { watchRoutes } from './routes.ts';
 
 it('the snapshot follows the Ingresses, and stays the same object until they change', async () => {
   const api = await FakeKubernetesApi.start();

@@ -24,13 +24,13 @@ import type {
   RouteWatch,
   ScaledWorkload,
   UnreadKind,
-} from '../platform/kubernetes/routes.js';
-import { entranceLabel } from '../records/entrances/declaration.js';
+} from '../platform/kubernetes/routes.ts';
+import { entranceLabel } from '../records/entrances/declaration.ts';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
-import { type Collection, watchCollection, type WatchOptions } from './collection.js';
-import { counterNamesOfHttpRoute, counterNamesOfIngress } from './counter-names.js';
-import { contentOfIngressRoute, type IngressRoute, traefikGroups } from './ingress-routes.js';
-import { type RouteKind, RouteKinds } from './route-kinds.js';
+import { type Collection, watchCollection, type WatchOptions } from './collection.ts';
+import { counterNamesOfHttpRoute, counterNamesOfIngress } from './counter-names.ts';
+import { contentOfIngressRoute, type IngressRoute, traefikGroups } from './ingress-routes.ts';
+import { type RouteKind, RouteKinds } from './route-kinds.ts';
 
 interface Reference {
   readonly group?: string;

@@ -1,9 +1,9 @@
-import type { WorkloadSnapshot, WorkloadWatch } from '../platform/kubernetes/cluster.js';
+import type { WorkloadSnapshot, WorkloadWatch } from '../platform/kubernetes/cluster.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
-import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { eventually } from '../../../../test/support/eventually.ts';
+import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { watchWorkloads } from './workloads.js';
+import { watchWorkloads } from './workloads.ts';
 
 let api: FakeKubernetesApi;
 let watch: WorkloadWatch;

@@ -1,8 +1,8 @@
 /** Watches all EndpointSlices, and tells from them which pods are behind each Service. No address is kept. */
 import type { V1EndpointSlice } from '@kubernetes/client-node';
-import type { ClusterService, WorkloadWatch } from '../platform/kubernetes/cluster.js';
+import type { ClusterService, WorkloadWatch } from '../platform/kubernetes/cluster.ts';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
-import { watchCollection, type WatchOptions } from './collection.js';
+import { watchCollection, type WatchOptions } from './collection.ts';
 
 interface Slice extends Omit<ClusterService, 'exists'> {
   /** The Service, as `namespace/name`. */

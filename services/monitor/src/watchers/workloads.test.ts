@@ -1,12 +1,12 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import type { WorkloadSnapshot, WorkloadWatch } from '../platform/kubernetes/cluster.js';
+import type { WorkloadSnapshot, WorkloadWatch } from '../platform/kubernetes/cluster.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { recorded } from '../../../../test/support/recorded-cluster.js';
+import { eventually } from '../../../../test/support/eventually.ts';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
+import { recorded } from '../../../../test/support/recorded-cluster.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { podStateOf } from './pods.js';
-import { warningOf, watchWorkloads } from './workloads.js';
+import { podStateOf } from './pods.ts';
+import { warningOf, watchWorkloads } from './workloads.ts';
 
 let api: FakeKubernetesApi;
 let watch: WorkloadWatch;

@@ -18,16 +18,16 @@ import type {
   ClusterWorkload,
   DeclaredObject,
   WorkloadWatch,
-} from '../platform/kubernetes/cluster.js';
-import type { Obstacle } from '../platform/kubernetes/pods.js';
+} from '../platform/kubernetes/cluster.ts';
+import type { Obstacle } from '../platform/kubernetes/pods.ts';
 import type { ApiServerError } from '@starling/network/kubernetes/api-server-error';
 import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
-import { type Collection, watchCollection, type WatchOptions } from './collection.js';
-import { secondRunAfter } from './cron-schedule.js';
-import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.js';
-import { networkPolicyOf } from './network-policies.js';
-import { deploymentLabel, nameOf, podStateOf, replicaSetOf, startupOf, sumAmounts, workloadPodOf } from './pods.js';
-import { watchServices } from './service-watch.js';
+import { type Collection, watchCollection, type WatchOptions } from './collection.ts';
+import { secondRunAfter } from './cron-schedule.ts';
+import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.ts';
+import { networkPolicyOf } from './network-policies.ts';
+import { deploymentLabel, nameOf, podStateOf, replicaSetOf, startupOf, sumAmounts, workloadPodOf } from './pods.ts';
+import { watchServices } from './service-watch.ts';
 import { requestPage } from '@starling/telemetry/kubernetes/watch-request';
 
 interface PodMetric extends KubernetesObject {

@@ -13,7 +13,7 @@ import {
   type TrustedRoots,
 } from '@starling/runtime/certificates';
 import { type NodeId, periodError } from '@starling/gossip/format';
-import { clusterTagOf, makeCredential } from './credential.js';
+import { clusterTagOf, makeCredential } from './credential.ts';
 
 export interface NodeCertificates extends Certificates {
   /** Lets the leaf vouch for this node (docs/PROTOCOL.md 3.2). */

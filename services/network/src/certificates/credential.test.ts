@@ -11,9 +11,9 @@ import {
   createTestAuthority,
   serverAuth,
   withMirroredSignature,
-} from '../../../../test/support/authority.js';
-import { clusterTagOf, makeCredential, verifyCredential } from './credential.js';
-import { makeSigningRequest } from './request/request.js';
+} from '../../../../test/support/authority.ts';
+import { clusterTagOf, makeCredential, verifyCredential } from './credential.ts';
+import { makeSigningRequest } from './request/request.ts';
 
 const cluster = 'starling';
 const clusterTag = clusterTagOf(cluster);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type Log, TimerScheduler } from '@starling/runtime';
-import type { NodeCertificates, RefreshResult } from './certificate-source.js';
-import { startRenewal, type RenewalOptions } from './renewal.js';
+import type { NodeCertificates, RefreshResult } from './certificate-source.ts';
+import { startRenewal, type RenewalOptions } from './renewal.ts';
 
 const certificates = { notBeforeMs: 0, notAfterMs: 86_400_000 } as NodeCertificates;
 const changed: RefreshResult = { type: 'changed', leafRenewed: true, trustChanged: false };

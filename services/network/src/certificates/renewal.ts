@@ -4,8 +4,8 @@
  */
 import type { TrustedRoots } from '@starling/runtime/certificates';
 import type { Scheduler } from '@starling/runtime';
-import type { NetworkLog } from '../log.js';
-import type { CertificateSource, NodeCertificates, RefreshResult } from './certificate-source.js';
+import type { NetworkLog } from '../log.ts';
+import type { CertificateSource, NodeCertificates, RefreshResult } from './certificate-source.ts';
 
 export interface RenewalOptions {
   readonly source: Pick<CertificateSource, 'current' | 'refresh'>;

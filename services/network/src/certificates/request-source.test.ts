@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readRoots } from '@starling/runtime/certificates';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type TestAuthority, createTestAuthority, serverAuth } from '../../../../test/support/authority.js';
-import { StateFile } from '../storage/state-file.js';
-import type { CertificateSource } from './certificate-source.js';
-import { openRequestSource, type RequestSourceOptions } from './request-source.js';
-import { makeSigningRequest } from './request/request.js';
-import { certificateFile } from './saved-certificate.js';
+import { type TestAuthority, createTestAuthority, serverAuth } from '../../../../test/support/authority.ts';
+import { StateFile } from '../storage/state-file.ts';
+import type { CertificateSource } from './certificate-source.ts';
+import { openRequestSource, type RequestSourceOptions } from './request-source.ts';
+import { makeSigningRequest } from './request/request.ts';
+import { certificateFile } from './saved-certificate.ts';
 
 const minuteMs = 60_000;
 let root: TestAuthority;

@@ -15,15 +15,15 @@ import {
   createCertificateSource,
   type NodeCertificates,
   type SourceOptions,
-} from './certificate-source.js';
+} from './certificate-source.ts';
 import {
   type IssuedCertificate,
   renewAtMs,
   requestCertificate,
   requestError,
   type RequestOptions,
-} from './request/request.js';
-import { readSavedCertificate, saveCertificate } from './saved-certificate.js';
+} from './request/request.ts';
+import { readSavedCertificate, saveCertificate } from './saved-certificate.ts';
 
 export interface RequestSourceOptions extends SourceOptions {
   readonly request: Pick<

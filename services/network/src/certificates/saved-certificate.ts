@@ -1,7 +1,7 @@
 /** The last requested certificate and its key, so that a node can start while cert-manager or the API server is down. */
 import { parseJson } from '@starling/runtime/basics';
 import type { StoredFile, StoredFileOptions } from '@starling/runtime';
-import type { IssuedCertificate } from './request/request.js';
+import type { IssuedCertificate } from './request/request.ts';
 
 export const certificateFile: StoredFileOptions = {
   name: 'certificate.json',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AdvertisedAddress, type AdvertisedAddressOptions } from './advertised-address.js';
+import { AdvertisedAddress, type AdvertisedAddressOptions } from './advertised-address.ts';
 
 /** @param routes the source address for each target */
 function follow(routes: Record<string, string>, options: Partial<AdvertisedAddressOptions> = {}) {

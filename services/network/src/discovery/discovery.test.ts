@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { openDiscovery } from './discovery.js';
+import { openDiscovery } from './discovery.ts';
 import { AddressMemory, parseSeed, type Seed } from '@starling/runtime';
 
 const aRecord = 1;

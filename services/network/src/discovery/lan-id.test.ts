@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { NetworkLog } from '../log.js';
-import { LanIdentifier, lanIdOf } from './lan-id.js';
+import type { NetworkLog } from '../log.ts';
+import { LanIdentifier, lanIdOf } from './lan-id.ts';
 
 const routes = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT
 eth0\t00000000\t0101A8C0\t0003\t0\t0\t0\t00000000\t0\t0\t0

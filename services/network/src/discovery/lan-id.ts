@@ -8,8 +8,8 @@
 import { createHash } from 'node:crypto';
 import { type Address, type EngineEvent, type Input, isPublicAddress, limits } from '@starling/gossip';
 import { readHostPort } from '@starling/runtime';
-import type { NetworkLog } from '../log.js';
-import { type NetworkTables, readNetworkTables } from './network-tables.js';
+import type { NetworkLog } from '../log.ts';
+import { type NetworkTables, readNetworkTables } from './network-tables.ts';
 
 interface Route {
   readonly interfaceName: string;

@@ -1,8 +1,8 @@
 import { TimerScheduler } from '@starling/runtime';
 import type { Engine, EngineEvent, Input, Output } from '@starling/gossip';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Transport, TransportListener } from '../transport/transport.js';
-import { Driver, type DriverOptions } from './driver.js';
+import type { Transport, TransportListener } from '../transport/transport.ts';
+import { Driver, type DriverOptions } from './driver.ts';
 
 /** An engine that records its inputs and returns the outputs that the test sets for each type of input. */
 class ScriptedEngine implements Pick<Engine, 'step' | 'nextWakeup' | 'measurementIntervalMs'> {

@@ -17,9 +17,9 @@ import {
   type RequestId,
 } from '@starling/gossip';
 import { readHostPort, type Task, type TimerScheduler } from '@starling/runtime';
-import { isDialToSelf } from './own-address.js';
-import type { Transport, TransportListener } from '../transport/transport.js';
-import type { Clock } from '../clock.js';
+import { isDialToSelf } from './own-address.ts';
+import type { Transport, TransportListener } from '../transport/transport.ts';
+import type { Clock } from '../clock.ts';
 
 export interface DriverOptions {
   readonly engine: Engine;

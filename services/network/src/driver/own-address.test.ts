@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isDialToSelf } from './own-address.js';
+import { isDialToSelf } from './own-address.ts';
 
 it.each([
   { title: 'its own name on Debian is the node itself', address: '127.0.1.1:9740', isSelf: true },

@@ -2,7 +2,7 @@
 import { networkInterfaces } from 'node:os';
 import type { Address } from '@starling/gossip';
 import { isLoopbackName, readHostPort } from '@starling/runtime';
-import type { Rejection } from '../transport/transport.js';
+import type { Rejection } from '../transport/transport.ts';
 
 /** Returns true if a dial has failed because it reached this process, which listens on `ownPort`. */
 export function isDialToSelf(address: Address, rejection: Rejection | undefined, ownPort: number): boolean {

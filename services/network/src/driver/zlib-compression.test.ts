@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { kinds, limits } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
-import { encodeCapabilities } from '../../../gossip/src/format/capabilities.js';
-import { decodeMessage, encodeMessage } from '../../../gossip/src/format/codec.js';
-import { compressMessage } from '../../../gossip/src/format/compression.js';
-import { zlibCompression as compression } from './zlib-compression.js';
+import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
+import { encodeCapabilities } from '../../../gossip/src/format/capabilities.ts';
+import { decodeMessage, encodeMessage } from '../../../gossip/src/format/codec.ts';
+import { compressMessage } from '../../../gossip/src/format/compression.ts';
+import { zlibCompression as compression } from './zlib-compression.ts';
 
 const peer = toyKey(15, 1);
 const kind = 40;

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
-import { fileError, IdentityError } from './identity-error.js';
+import { fileError, IdentityError } from './identity-error.ts';
 
 /**
  * Creates the directory and its missing parents, accessible to the owner only. The `recursive` option of mkdir is not used:

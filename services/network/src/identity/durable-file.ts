@@ -2,7 +2,7 @@
 import { constants } from 'node:fs';
 import { open, rename, unlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { fileError, IdentityError } from './identity-error.js';
+import { fileError, IdentityError } from './identity-error.ts';
 
 /** A larger file of the identity was not written by a node, bytes. */
 const maxIdentityFileBytes = 16_384;

@@ -1,5 +1,5 @@
 /** Why a node cannot open its identity, in words for operators. */
-import { exitCodes, StartError } from '../errors.js';
+import { exitCodes, StartError } from '../errors.ts';
 
 export type IdentityErrorCode =
   /** Another process uses the directory. */

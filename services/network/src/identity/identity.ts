@@ -4,10 +4,10 @@ import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type NodeId, toHex } from '@starling/gossip';
 import { stampOfFiles } from '@starling/runtime';
-import { lockDirectory, makeDirectory } from './data-directory.js';
-import { type FileContent, readWhole, writeDurably } from './durable-file.js';
-import { fileError, IdentityError } from './identity-error.js';
-import { type DiskErrorListener, IncarnationFile } from './incarnation-file.js';
+import { lockDirectory, makeDirectory } from './data-directory.ts';
+import { type FileContent, readWhole, writeDurably } from './durable-file.ts';
+import { fileError, IdentityError } from './identity-error.ts';
+import { type DiskErrorListener, IncarnationFile } from './incarnation-file.ts';
 
 export interface Identity {
   /** The public key. */

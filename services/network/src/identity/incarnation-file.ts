@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { writeDurably } from './durable-file.js';
-import { IdentityError } from './identity-error.js';
+import { writeDurably } from './durable-file.ts';
+import { IdentityError } from './identity-error.ts';
 
 /** How soon a failed write is repeated, milliseconds. */
 const retryMs = 10_000;

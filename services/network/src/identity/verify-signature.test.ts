@@ -1,6 +1,6 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { createSignatureVerifier } from './verify-signature.js';
+import { createSignatureVerifier } from './verify-signature.ts';
 
 const message = new TextEncoder().encode('a bundle');
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createTestAuthority } from '../../../../test/support/authority.js';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { certificateRequests } from './certificate-requests.js';
-import { openClient } from './client.js';
+import { createTestAuthority } from '../../../../test/support/authority.ts';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
+import { certificateRequests } from './certificate-requests.ts';
+import { openClient } from './client.ts';
 
 const collection = '/apis/cert-manager.io/v1/namespaces/demo/certificaterequests';
 const metadata = { uid: 'u', name: 'starling-0-abc' };

@@ -1,6 +1,6 @@
 /** The CertificateRequests of cert-manager in one namespace. Every method rejects with an ApiServerError. */
 import type { KubernetesObject, V1Condition } from '@kubernetes/client-node';
-import { type KubernetesClient, throwApiServerError } from './client.js';
+import { type KubernetesClient, throwApiServerError } from './client.ts';
 
 /** The fields that are used. */
 interface CertificateRequest extends KubernetesObject {

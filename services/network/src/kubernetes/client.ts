@@ -10,7 +10,7 @@ import {
   ServerConfiguration,
 } from '@kubernetes/client-node';
 import { parseJson } from '@starling/runtime/basics';
-import { ApiServerError } from './api-server-error.js';
+import { ApiServerError } from './api-server-error.ts';
 
 export interface KubernetesClient {
   readonly config: KubeConfig;

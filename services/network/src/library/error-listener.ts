@@ -1,5 +1,5 @@
 /** Leads the faults of a member to the program's `onError`, since the library writes no output. */
-import type { NetworkLog } from '../log.js';
+import type { NetworkLog } from '../log.ts';
 
 export type ErrorListener = (error: Error) => void;
 

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { encodeBatch } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import type { Broadcast } from './api.js';
-import { EventListeners } from './event-listeners.js';
+import type { Broadcast } from './api.ts';
+import { EventListeners } from './event-listeners.ts';
 
 function openListeners() {
   const errors: string[] = [];

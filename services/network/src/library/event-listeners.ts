@@ -3,10 +3,10 @@
  * promise has settled. A full queue drops events and reports a gap, so a slow listener costs bounded memory and delays nobody.
  */
 import { decodeEvents, type EngineEvent, type NodeId } from '@starling/gossip';
-import type { Broadcast, Gap, Member, Network } from './api.js';
-import { type ErrorListener, listenerError } from './error-listener.js';
-import { copyOf } from './followers.js';
-import { checkTopic } from './own-topics.js';
+import type { Broadcast, Gap, Member, Network } from './api.ts';
+import { type ErrorListener, listenerError } from './error-listener.ts';
+import { copyOf } from './followers.ts';
+import { checkTopic } from './own-topics.ts';
 
 type Listener = Parameters<Network['onBroadcast']>[1];
 type GapListener = Parameters<Network['onBroadcast']>[2];

@@ -3,7 +3,7 @@
  * difference to its listener. So a listener is right after any event, whichever events were merged or missed.
  */
 import type { NodeId, TopicValue } from '@starling/gossip';
-import type { Member, MemberChange, Message } from './api.js';
+import type { Member, MemberChange, Message } from './api.ts';
 
 /** What is known of a listed member now. */
 export interface Present {

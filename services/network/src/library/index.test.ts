@@ -1,9 +1,9 @@
 import { beforeAll, expect, it } from 'vitest';
-import { modulesLoadedBy } from '../../../../test/support/loaded-modules.js';
+import { modulesLoadedBy } from '../../../../test/support/loaded-modules.ts';
 
 let files: string[] = [];
 beforeAll(() => {
-  files = modulesLoadedBy("import './services/network/dist/library/index.js';");
+  files = modulesLoadedBy("import './services/network/src/library/index.ts';");
 });
 
 it('the library loads only the packages of the network layer, and nothing of the contract', () => {

@@ -4,25 +4,25 @@
  * This file opens the real folder, key, certificates and sockets, and program.ts runs topics and members on them. The
  * library takes over no part of its process: it installs no signal handler, sets no flag of V8, and writes no output.
  */
-import { openFilesSource } from '../certificates/certificate-source.js';
-import { certificateFile } from '../certificates/saved-certificate.js';
-import { createRandom, systemClock, systemScheduler } from '../clock.js';
-import { type Identity, openIdentity } from '../identity/identity.js';
-import { IdentityError } from '../identity/identity-error.js';
-import type { MemberResources } from '../local-member.js';
-import { watchRetirementRequest } from '../members/retirement.js';
-import { loadCertificateCheck, securedParts } from '../secured-parts.js';
-import { StateFile } from '../storage/state-file.js';
-import { requestIncrementalCollection } from '../transport/native-memory.js';
-import type { Network, NetworkOptions, TestMembers, TestNetworkOptions } from './api.js';
-import { type ErrorListener, isolated, logTo } from './error-listener.js';
-import type { Pod } from './pod.js';
-import { type RunningProgram, startProgram } from './program.js';
-import { checkOptions, type ProgramSettings, readProgramSettings } from './program-settings.js';
-import { tcpFallbackError } from './tcp-fallback.js';
-import { version } from './version.js';
+import { openFilesSource } from '../certificates/certificate-source.ts';
+import { certificateFile } from '../certificates/saved-certificate.ts';
+import { createRandom, systemClock, systemScheduler } from '../clock.ts';
+import { type Identity, openIdentity } from '../identity/identity.ts';
+import { IdentityError } from '../identity/identity-error.ts';
+import type { MemberResources } from '../local-member.ts';
+import { watchRetirementRequest } from '../members/retirement.ts';
+import { loadCertificateCheck, securedParts } from '../secured-parts.ts';
+import { StateFile } from '../storage/state-file.ts';
+import { requestIncrementalCollection } from '../transport/native-memory.ts';
+import type { Network, NetworkOptions, TestMembers, TestNetworkOptions } from './api.ts';
+import { type ErrorListener, isolated, logTo } from './error-listener.ts';
+import type { Pod } from './pod.ts';
+import { type RunningProgram, startProgram } from './program.ts';
+import { checkOptions, type ProgramSettings, readProgramSettings } from './program-settings.ts';
+import { tcpFallbackError } from './tcp-fallback.ts';
+import { version } from './version.ts';
 
-export type * from './api.js';
+export type * from './api.ts';
 
 /**
  * Joins the network. The promise resolves when this member listens, and the other members appear a moment later. It rejects
@@ -31,7 +31,7 @@ export type * from './api.js';
 export async function startNetwork(given: NetworkOptions): Promise<Network> {
   const options = { ...given };
   checkOptions(options);
-  const pod = options.kubernetes === undefined ? null : await (await import('./pod.js')).openPod(options.kubernetes);
+  const pod = options.kubernetes === undefined ? null : await (await import('./pod.ts')).openPod(options.kubernetes);
   const settings = readProgramSettings(options, pod?.options);
   const onError = isolated(options.onError);
   for (const warning of settings.warnings) onError(new Error(warning));
@@ -74,7 +74,7 @@ export async function startTestNetwork<const Count extends number>(
   count: Count,
   options: TestNetworkOptions = {},
 ): Promise<TestMembers<Count>> {
-  const { startTestMembers } = await import('./test-network.js');
+  const { startTestMembers } = await import('./test-network.ts');
   return (await startTestMembers(count, options)) as TestMembers<Count>;
 }
 

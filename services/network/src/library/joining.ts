@@ -1,6 +1,6 @@
 /** Settles the promise `network.joined`. */
 import type { Scheduler } from '@starling/runtime';
-import type { LocalMember } from '../local-member.js';
+import type { LocalMember } from '../local-member.ts';
 
 /** A member that may be the first of its network waits this long for a peer. */
 const firstMemberWaitMs = 2_000;

@@ -7,7 +7,7 @@ import {
   reservedName,
   unitOfName,
 } from '@starling/gossip';
-import type { MetricOptions, MetricReader, MetricRegistry } from './api.js';
+import type { MetricOptions, MetricReader, MetricRegistry } from './api.ts';
 
 export type SeriesDefinition = Omit<MetricDefinition, 'exponent'>;
 

@@ -1,6 +1,6 @@
 import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { watchNetworkFaults } from './network-faults.js';
+import { watchNetworkFaults } from './network-faults.ts';
 
 const failed = { type: 'dial-failed', address: '192.0.2.1:9740', reason: 'no answer' } as const;
 const up = (connection: number): EngineEvent => ({

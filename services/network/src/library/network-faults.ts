@@ -1,6 +1,6 @@
 /** Turns the events of the engine into the errors that a program must know of, since the library writes no log. */
 import { BoundedMap, type ConnectionId, type EngineEvent, type NodeId, type Now } from '@starling/gossip';
-import type { Member } from './api.js';
+import type { Member } from './api.ts';
 
 /** Members start in any order, so the first failed dials are no fault. */
 const patienceMs = 10_000;

@@ -12,10 +12,10 @@ import {
   seedListIn,
 } from '@starling/gossip';
 import { openState, type Scheduler, type State } from '@starling/runtime';
-import type { LocalMember, MemberResources } from '../local-member.js';
-import type { MemberList } from '../members/member-list.js';
-import { openReplica, type ReplicaHost } from '../replicated/replica.js';
-import { followRevocations } from '../replicated/revocations.js';
+import type { LocalMember, MemberResources } from '../local-member.ts';
+import type { MemberList } from '../members/member-list.ts';
+import { openReplica, type ReplicaHost } from '../replicated/replica.ts';
+import { followRevocations } from '../replicated/revocations.ts';
 
 export const operatorListKinds: readonly number[] = [
   revocationEntries.number,

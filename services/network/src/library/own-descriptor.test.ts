@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
-import { OwnDescriptor } from './own-descriptor.js';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { OwnDescriptor } from './own-descriptor.ts';
 
 function openDescriptor() {
   const clock = new VirtualTime();

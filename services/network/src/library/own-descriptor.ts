@@ -1,8 +1,8 @@
 /** How this program appears to the others. A changed descriptor travels with a sample, and at a limited rate. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Descriptor, descriptorError, type Input, modeLabel, replicaLabel } from '@starling/gossip';
-import type { Clock } from '../clock.js';
-import { reservedLabels } from '../settings.js';
+import type { Clock } from '../clock.ts';
+import { reservedLabels } from '../settings.ts';
 
 /** A descriptor has up to 8 kB, and goes to every member. */
 const minSendIntervalMs = 1_000;

@@ -1,8 +1,8 @@
 import { encodeBatch, eventLimits, type Input, limits } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
-import { OwnEvents } from './own-events.js';
-import { Sender } from './sender.js';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { OwnEvents } from './own-events.ts';
+import { Sender } from './sender.ts';
 
 function openEvents() {
   const events = new OwnEvents();

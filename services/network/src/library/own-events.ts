@@ -1,7 +1,7 @@
 /** The events that this member has yet to send. The next batch is accepted at once, and later events make their caller wait. */
 import { eventBytes, eventLimits, type Input, type ProgramEvent } from '@starling/gossip';
-import { checkTopic, checkValue } from './own-topics.js';
-import type { Source } from './sender.js';
+import { checkTopic, checkValue } from './own-topics.ts';
+import type { Source } from './sender.ts';
 
 /** Only a program that does not await `broadcast` can reach these limits. */
 const maxWaiting = { events: 10_000, bytes: 1_048_576 } as const;

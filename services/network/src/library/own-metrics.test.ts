@@ -2,8 +2,8 @@ import { descriptorError, metricId } from '@starling/gossip';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
-import { OwnMetrics } from './own-metrics.js';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { OwnMetrics } from './own-metrics.ts';
 
 const identity = { name: 'shop', version: '1', labels: {} };
 const gauge = { type: 'gauge' } as const;

@@ -13,16 +13,16 @@ import {
   sampleValuesOf,
 } from '@starling/gossip';
 import { type Scheduler, withDeadline } from '@starling/runtime';
-import type { Clock } from '../clock.js';
-import type { MetricOptions, MetricReader, MetricRegistry } from './api.js';
+import type { Clock } from '../clock.ts';
+import type { MetricOptions, MetricReader, MetricRegistry } from './api.ts';
 import {
   type MetricSource,
   seriesError,
   type SourceList,
   sourceOfReader,
   sourcesOfRegistry,
-} from './metric-sources.js';
-import { deadlineMs, describeThrown, SourcePoller } from './source-poller.js';
+} from './metric-sources.ts';
+import { deadlineMs, describeThrown, SourcePoller } from './source-poller.ts';
 
 export interface OwnMetricsOptions {
   readonly clock: Clock;

@@ -7,7 +7,7 @@ import {
   topicsKind,
 } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { OwnTopics } from './own-topics.js';
+import { OwnTopics } from './own-topics.ts';
 
 function openTopics() {
   const network = { hasWholeReader: false };

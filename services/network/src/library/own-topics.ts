@@ -13,7 +13,7 @@ import {
   topicsKind,
   type TopicValue,
 } from '@starling/gossip';
-import type { Source } from './sender.js';
+import type { Source } from './sender.ts';
 
 export class OwnTopics implements Source {
   /** Whether a present member reads only the whole record, as a program of 0.9.0 does. */

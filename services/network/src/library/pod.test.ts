@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createTestAuthority, type TestAuthority } from '../../../../test/support/authority.js';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { makeSigningRequest } from '../certificates/request/request.js';
-import type { CertificateSource } from '../certificates/certificate-source.js';
-import { openClient } from '../kubernetes/client.js';
-import { openPod, type Pod } from './pod.js';
+import { createTestAuthority, type TestAuthority } from '../../../../test/support/authority.ts';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
+import { makeSigningRequest } from '../certificates/request/request.ts';
+import type { CertificateSource } from '../certificates/certificate-source.ts';
+import { openClient } from '../kubernetes/client.ts';
+import { openPod, type Pod } from './pod.ts';
 
 const issuer = { group: 'cert-manager.io', kind: 'Issuer', name: 'starling-ca-a' };
 const options = { cluster: 'starling', seeds: ['starling-gossip.watch.svc:9740'] };

@@ -12,14 +12,14 @@ import type { Random } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
 import { parseJson } from '@starling/runtime/basics';
 import { parseRoots, type TrustedRoots } from '@starling/runtime/certificates';
-import type { CertificateSource, SourceOptions } from '../certificates/certificate-source.js';
-import { type Issuer, submitRequest } from '../certificates/request/submission.js';
-import { openRequestSource } from '../certificates/request-source.js';
-import { StartError } from '../errors.js';
-import { certificateRequests } from '../kubernetes/certificate-requests.js';
-import { type KubernetesClient, openClient, throwApiServerError } from '../kubernetes/client.js';
-import type { KubernetesRelease, NetworkOptions } from './api.js';
-import type { ErrorListener } from './error-listener.js';
+import type { CertificateSource, SourceOptions } from '../certificates/certificate-source.ts';
+import { type Issuer, submitRequest } from '../certificates/request/submission.ts';
+import { openRequestSource } from '../certificates/request-source.ts';
+import { StartError } from '../errors.ts';
+import { certificateRequests } from '../kubernetes/certificate-requests.ts';
+import { type KubernetesClient, openClient, throwApiServerError } from '../kubernetes/client.ts';
+import type { KubernetesRelease, NetworkOptions } from './api.ts';
+import type { ErrorListener } from './error-listener.ts';
 
 /** The content of the ConfigMap in charts/starling/templates/certificates/programs.yaml. */
 interface ReleaseSettings {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { NetworkOptions } from './api.js';
-import { checkOptions, readProgramSettings } from './program-settings.js';
+import type { NetworkOptions } from './api.ts';
+import { checkOptions, readProgramSettings } from './program-settings.ts';
 
 const directories = { certificateDir: '/tls', trustDir: '/roots', dataDir: '/data' };
 const kubernetes = { namespace: 'starling', release: 'starling' };

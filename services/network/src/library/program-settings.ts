@@ -5,11 +5,11 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readSettingsFile, readSettingsText, readTable, suggestName, variableOf } from '@starling/runtime';
-import { StartError } from '../errors.js';
-import { operatorKeySettings } from '../replicated/operator-keys.js';
-import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from '../settings.js';
-import type { NetworkOptions } from './api.js';
-import { checkLabels } from './own-descriptor.js';
+import { StartError } from '../errors.ts';
+import { operatorKeySettings } from '../replicated/operator-keys.ts';
+import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from '../settings.ts';
+import type { NetworkOptions } from './api.ts';
+import { checkLabels } from './own-descriptor.ts';
 
 export interface ProgramSettings extends NetworkSettings {
   /** Empty with the option `kubernetes`, like `trustDir`. */

@@ -9,22 +9,22 @@ import {
   traceKindNumber,
 } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
-import { LocalMember, type MemberResources } from '../local-member.js';
-import type { MemberList } from '../members/member-list.js';
-import { TraceParticipant } from '../traces/participant.js';
-import type { Member, TestMember } from './api.js';
-import { EventListeners } from './event-listeners.js';
-import { Joining } from './joining.js';
-import { watchNetworkFaults, watchOverBudget } from './network-faults.js';
-import { followOperatorLists, operatorListKinds } from './operator-lists.js';
-import { OwnDescriptor } from './own-descriptor.js';
-import { OwnEvents } from './own-events.js';
-import { OwnMetrics, valuesBySeries } from './own-metrics.js';
-import { OwnTopics } from './own-topics.js';
-import { Sender } from './sender.js';
-import { Subscriptions } from './subscriptions.js';
-import { watchUnansweredUdp } from './tcp-fallback.js';
-import { watchWholeReaders } from './whole-readers.js';
+import { LocalMember, type MemberResources } from '../local-member.ts';
+import type { MemberList } from '../members/member-list.ts';
+import { TraceParticipant } from '../traces/participant.ts';
+import type { Member, TestMember } from './api.ts';
+import { EventListeners } from './event-listeners.ts';
+import { Joining } from './joining.ts';
+import { watchNetworkFaults, watchOverBudget } from './network-faults.ts';
+import { followOperatorLists, operatorListKinds } from './operator-lists.ts';
+import { OwnDescriptor } from './own-descriptor.ts';
+import { OwnEvents } from './own-events.ts';
+import { OwnMetrics, valuesBySeries } from './own-metrics.ts';
+import { OwnTopics } from './own-topics.ts';
+import { Sender } from './sender.ts';
+import { Subscriptions } from './subscriptions.ts';
+import { watchUnansweredUdp } from './tcp-fallback.ts';
+import { watchWholeReaders } from './whole-readers.ts';
 
 export interface ProgramOptions {
   /** The release of Starling. */

@@ -1,6 +1,6 @@
 /** Calls one reader of the program, and keeps its newest series. A slow reader is not called while it still runs. */
 import { inspect } from 'node:util';
-import type { MetricSource, Series } from './metric-sources.js';
+import type { MetricSource, Series } from './metric-sources.ts';
 
 /** A reader counts as hanging after this time, which is also the default timeout of Prometheus. */
 export const deadlineMs = 10_000;

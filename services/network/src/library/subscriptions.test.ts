@@ -1,9 +1,9 @@
 import { encodeTopics, type StoredBundle, topicsKind } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
-import type { CurrentRecord, ListedMember } from '../members/member-list.js';
-import type { Message } from './api.js';
-import { Subscriptions } from './subscriptions.js';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import type { CurrentRecord, ListedMember } from '../members/member-list.ts';
+import type { Message } from './api.ts';
+import { Subscriptions } from './subscriptions.ts';
 
 function openSubscriptions() {
   const time = new VirtualTime();

@@ -4,11 +4,11 @@
  */
 import { currentTopics, type NodeId, topicChangesKind, topicsKind } from '@starling/gossip';
 import type { Scheduler, Task } from '@starling/runtime';
-import type { MemberList } from '../members/member-list.js';
-import type { Network } from './api.js';
-import { listenerError } from './error-listener.js';
-import { type Follower, followMembers, followTopic, type Present } from './followers.js';
-import { checkTopic } from './own-topics.js';
+import type { MemberList } from '../members/member-list.ts';
+import type { Network } from './api.ts';
+import { listenerError } from './error-listener.ts';
+import { type Follower, followMembers, followTopic, type Present } from './followers.ts';
+import { checkTopic } from './own-topics.ts';
 
 export interface SubscriptionsOptions {
   readonly members: Pick<

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { TcpReason } from '../transport/transport.js';
-import { watchUnansweredUdp } from './tcp-fallback.js';
+import type { TcpReason } from '../transport/transport.ts';
+import { watchUnansweredUdp } from './tcp-fallback.ts';
 
 /** Opens one connection for each pair of reasons, and returns the errors after the wait. */
 function play(...connections: [atFirst: TcpReason | null, later: TcpReason | null][]): string[] {

@@ -1,9 +1,9 @@
 /** Tells a program why its member gossips over TCP, unless the settings ask for TCP. */
 import type { ConnectionId, EngineEvent } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import type { TcpReason } from '../transport/transport.js';
-import { transportLimits } from '../transport/transport-limits.js';
-import type { ErrorListener } from './error-listener.js';
+import type { TcpReason } from '../transport/transport.ts';
+import { transportLimits } from '../transport/transport-limits.ts';
+import type { ErrorListener } from './error-listener.ts';
 
 /** Under load, a connection may begin on TCP. The report therefore waits until a return to QUIC has failed too. */
 const patienceMs = 2 * transportLimits.minQuicRetryMs;

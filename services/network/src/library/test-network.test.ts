@@ -1,7 +1,7 @@
 import { Counter, Registry } from 'prom-client';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { hasQuic } from '../../../../test/support/transport-endpoint.js';
-import { type Network, startTestNetwork, type TestMember, type TestMembers } from './index.js';
+import { hasQuic } from '../../../../test/support/transport-endpoint.ts';
+import { type Network, startTestNetwork, type TestMember, type TestMembers } from './index.ts';
 
 async function start(count: number): Promise<{ members: TestMember[]; errors: string[] }> {
   const errors: string[] = [];

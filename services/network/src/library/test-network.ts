@@ -10,18 +10,18 @@ import {
   checkNodeCertificates,
   type CertificateSource,
   type SourceOptions,
-} from '../certificates/certificate-source.js';
-import { issueRoot, makeKeyPair, makeLeaf, type Root } from '../certificates/issuance.js';
-import { createRandom, systemClock, systemScheduler } from '../clock.js';
-import { type Identity, nodeIdOf } from '../identity/identity.js';
-import { loadCertificateCheck, securedParts } from '../secured-parts.js';
-import type { NetworkSettings } from '../settings.js';
-import { requestIncrementalCollection } from '../transport/native-memory.js';
-import type { Network, TestMember, TestNetworkOptions } from './api.js';
-import { type ErrorListener, isolated, logTo } from './error-listener.js';
-import { startProgram } from './program.js';
-import { tcpFallbackError } from './tcp-fallback.js';
-import { version } from './version.js';
+} from '../certificates/certificate-source.ts';
+import { issueRoot, makeKeyPair, makeLeaf, type Root } from '../certificates/issuance.ts';
+import { createRandom, systemClock, systemScheduler } from '../clock.ts';
+import { type Identity, nodeIdOf } from '../identity/identity.ts';
+import { loadCertificateCheck, securedParts } from '../secured-parts.ts';
+import type { NetworkSettings } from '../settings.ts';
+import { requestIncrementalCollection } from '../transport/native-memory.ts';
+import type { Network, TestMember, TestNetworkOptions } from './api.ts';
+import { type ErrorListener, isolated, logTo } from './error-listener.ts';
+import { startProgram } from './program.ts';
+import { tcpFallbackError } from './tcp-fallback.ts';
+import { version } from './version.ts';
 
 interface TestNetwork extends Pick<SourceOptions, 'checkQuicCertificates'> {
   readonly root: Root;

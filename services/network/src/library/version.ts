@@ -1,4 +1,4 @@
-/** The library's bundle replaces this module with a constant (services/cli/bundle-library.mjs). */
+/** The library's bundle replaces this module with a constant (scripts/bundle-library.ts). */
 import { readFileSync } from 'node:fs';
 
 export const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {

@@ -1,6 +1,6 @@
 /** Tracks the members that read topics, but not their changes. These are the programs of 0.9.0 (PROTOCOL 4.28). */
 import { decodeCapabilities, kinds, type NodeId, topicChangesKind, topicsKind } from '@starling/gossip';
-import type { MemberList } from '../members/member-list.js';
+import type { MemberList } from '../members/member-list.ts';
 
 /** Returns the function that tells whether such a member is present. Calls `onFound` when such a member appears. */
 export function watchWholeReaders(

@@ -11,8 +11,8 @@ import {
   type StoredBundle,
 } from '@starling/gossip';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { bundleOf, firstBundleOf, sampleOf, toyKey } from '../../../../test/support/core-rig.js';
-import { dailySaveBudget, NetworkMemory } from './network-memory.js';
+import { bundleOf, firstBundleOf, sampleOf, toyKey } from '../../../../test/support/core-rig.ts';
+import { dailySaveBudget, NetworkMemory } from './network-memory.ts';
 
 const failed = toyKey(21, 1);
 const hourMs = 3_600_000;

@@ -24,8 +24,8 @@ import {
   toHex,
   TokenBucket,
 } from '@starling/gossip';
-import type { StateFile } from '../storage/state-file.js';
-import { type Departure, Departures } from './departures.js';
+import type { StateFile } from '../storage/state-file.ts';
+import { type Departure, Departures } from './departures.ts';
 
 export interface NetworkMemoryOptions {
   readonly file: Pick<StateFile, 'read' | 'write'>;

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { limits } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import type { NetworkLog } from '../log.js';
+import type { NetworkLog } from '../log.ts';
 
 interface RetirementContext {
   readonly settings: { readonly dataDir: string };

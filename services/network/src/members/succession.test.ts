@@ -1,7 +1,7 @@
 import { type MemberState, modeLabel, replicaLabel, type StoredBundle } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import type { ListedMember } from './member-list.js';
-import { Succession } from './succession.js';
+import type { ListedMember } from './member-list.ts';
+import { Succession } from './succession.ts';
 
 const hourMs = 3_600_000;
 const program = { [modeLabel]: 'library' };

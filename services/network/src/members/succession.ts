@@ -3,7 +3,7 @@
  * that name that has been silent since the new key was first used, and dismisses that member for all (PROTOCOL 8.10).
  */
 import { isProgram, isReplica, type NodeId, type Now } from '@starling/gossip';
-import type { KnownState, ListedMember, MemberList } from './member-list.js';
+import type { KnownState, ListedMember, MemberList } from './member-list.ts';
 
 export interface SuccessionOptions {
   readonly members: Pick<MemberList, 'get' | 'isRetired' | 'newestOf' | 'states'>;

@@ -1,9 +1,9 @@
 import { type EntrySigner, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EntrySet } from './entry-set.js';
-import { isEntrySignature } from './replica.js';
-import { createSigner, hourMs, notesKind as kind } from '../../../telemetry/src/replicated/replicated.fixture.js';
+import { EntrySet } from './entry-set.ts';
+import { isEntrySignature } from './replica.ts';
+import { createSigner, hourMs, notesKind as kind } from '../../../telemetry/src/replicated/replicated.fixture.ts';
 
 type Signing = { signer?: EntrySigner; where?: typeof scope; nowMs?: number; previous?: ReplicatedEntry };
 

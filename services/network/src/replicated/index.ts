@@ -1,7 +1,7 @@
 /** Signed entries that outlast their author, such as revocations. The monitor keeps its policy and silences in them too. */
-export * from './entries-file.js';
-export * from './entry-set.js';
-export * from './operator-keys.js';
-export * from './repeaters.js';
-export * from './replica.js';
-export * from './revocations.js';
+export * from './entries-file.ts';
+export * from './entry-set.ts';
+export * from './operator-keys.ts';
+export * from './repeaters.ts';
+export * from './replica.ts';
+export * from './revocations.ts';

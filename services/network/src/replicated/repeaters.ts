@@ -3,7 +3,7 @@
  * (PROTOCOL 4.15).
  */
 import type { NodeId, ReplicatedEntry } from '@starling/gossip/format';
-import { compareEntries } from './entry-set.js';
+import { compareEntries } from './entry-set.ts';
 
 /** How many nodes should publish each replicated entry, such as a silence. */
 const copies = 3;

@@ -22,10 +22,10 @@ import {
   signEntry,
 } from '@starling/gossip/format';
 import type { Scheduler, State, StateDeclaration } from '@starling/runtime';
-import type { Clock } from '../clock.js';
-import { entriesFileOf, fittingKept, type KeptEntry, type SavedEntries } from './entries-file.js';
-import { type EntryRejection, type EntryRules, EntrySet, isDatedAhead, isExpired } from './entry-set.js';
-import { repeatRoundMs, roundsBeforeRepeating } from './repeaters.js';
+import type { Clock } from '../clock.ts';
+import { entriesFileOf, fittingKept, type KeptEntry, type SavedEntries } from './entries-file.ts';
+import { type EntryRejection, type EntryRules, EntrySet, isDatedAhead, isExpired } from './entry-set.ts';
+import { repeatRoundMs, roundsBeforeRepeating } from './repeaters.ts';
 
 export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
   /**

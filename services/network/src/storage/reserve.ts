@@ -4,7 +4,7 @@
  * complete at every moment, and the room is never given back to the programs that have filled the disk.
  */
 import { link, rename, stat } from 'node:fs/promises';
-import { overwrite, writeDurably } from '../identity/durable-file.js';
+import { overwrite, writeDurably } from '../identity/durable-file.ts';
 
 export class Reserve {
   readonly #path: string;

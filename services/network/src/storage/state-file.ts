@@ -2,9 +2,9 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoredFile, StoredFileOptions } from '@starling/runtime';
-import { overwrite, readWhole, writeDurably } from '../identity/durable-file.js';
-import { Reserve } from './reserve.js';
-import { WriteSlots } from './write-slots.js';
+import { overwrite, readWhole, writeDurably } from '../identity/durable-file.ts';
+import { Reserve } from './reserve.ts';
+import { WriteSlots } from './write-slots.ts';
 
 export interface StateFileOptions extends StoredFileOptions {
   readonly dataDir: string;

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { WriteSlots } from './write-slots.js';
+import { WriteSlots } from './write-slots.ts';
 
 it('two writes run at once, and each end lets the next write begin', async () => {
   const slots = new WriteSlots();

@@ -1,2 +1,2 @@
-export { TraceParticipant } from './participant.js';
-export { isReporter, maxReporters, traceIntervalMs } from './sample.js';
+export { TraceParticipant } from './participant.ts';
+export { isReporter, maxReporters, traceIntervalMs } from './sample.ts';

@@ -14,8 +14,8 @@ import {
   type TraceStep,
 } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import type { Clock } from '../clock.js';
-import { isReporter, traceIntervalMs } from './sample.js';
+import type { Clock } from '../clock.ts';
+import { isReporter, traceIntervalMs } from './sample.ts';
 
 export interface TraceParticipantOptions {
   readonly self: NodeId;

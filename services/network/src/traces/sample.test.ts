@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { isReporter, traceIntervalMs } from './sample.js';
+import { isReporter, traceIntervalMs } from './sample.ts';
 
 const idsOf = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => createHash('sha256').update(String(index)).digest('hex'));

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { AddressValidator } from './address-validation.js';
-import { loadQuiche } from './quiche.js';
-import { transportLimits } from './transport-limits.js';
+import { AddressValidator } from './address-validation.ts';
+import { loadQuiche } from './quiche.ts';
+import { transportLimits } from './transport-limits.ts';
 
 const quiche = await loadQuiche().catch(() => null);
 const reason = quiche === null ? ' (skipped: no QUIC library on this platform)' : '';

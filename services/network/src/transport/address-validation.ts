@@ -4,10 +4,10 @@
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { formatHostPort, type HostPort } from '@starling/runtime';
-import type { LongHeaderPacket } from './packet.js';
-import type { Quiche } from './quiche.js';
-import { SourceRateLimiter } from './source-rate-limiter.js';
-import { transportLimits } from './transport-limits.js';
+import type { LongHeaderPacket } from './packet.ts';
+import type { Quiche } from './quiche.ts';
+import { SourceRateLimiter } from './source-rate-limiter.ts';
+import { transportLimits } from './transport-limits.ts';
 
 export type AddressValidationResult =
   | { readonly type: 'drop'; readonly reason: string }

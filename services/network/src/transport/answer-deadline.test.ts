@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AnswerDeadline } from './answer-deadline.js';
+import { AnswerDeadline } from './answer-deadline.ts';
 
 /** Returns when a wait of 4 s ends in a process that runs and stalls in turn. The process has stalled before the wait, too. */
 function endOfWaitMs(runMs: number, stallsMs: readonly number[], isStarved = false): number {

@@ -1,7 +1,7 @@
 /** The time at which a connection counts as dead, unless the peer answers before (PROTOCOL 2.5). */
 import type { LostTime } from '@starling/runtime';
 import { limits } from '@starling/gossip';
-import { transportLimits } from './transport-limits.js';
+import { transportLimits } from './transport-limits.ts';
 
 export class AnswerDeadline {
   /** On the clock of `performance.now()`. Infinite while no answer is awaited. */

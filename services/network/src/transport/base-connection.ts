@@ -2,12 +2,12 @@
 import type { Address, Channel, ConnectionEndCause, ConnectionId } from '@starling/gossip';
 import type { HostPort, LinkReading } from '@starling/runtime';
 import { ipPrefixesOf } from '@starling/runtime/connections';
-import { systemScheduler } from '../clock.js';
-import { AnswerDeadline } from './answer-deadline.js';
-import type { HalfOpenConnection } from './half-open.js';
-import type { IncrementCounter, Rejection } from './transport.js';
-import { transportLimits } from './transport-limits.js';
-import type { OwnLeaf } from './verify-peer-certificate.js';
+import { systemScheduler } from '../clock.ts';
+import { AnswerDeadline } from './answer-deadline.ts';
+import type { HalfOpenConnection } from './half-open.ts';
+import type { IncrementCounter, Rejection } from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
+import type { OwnLeaf } from './verify-peer-certificate.ts';
 
 export interface ConnectionOptions {
   readonly id: ConnectionId;

@@ -1,10 +1,10 @@
 /** What the transports over QUIC and TCP have in common: the calls of the owner, and the reports to its listener. */
 import type { Address, Channel, ConnectionId } from '@starling/gossip';
 import { formatHostPort, type HostPort, type LinkReading } from '@starling/runtime';
-import type { BaseConnection } from './base-connection.js';
-import { readDialTarget } from './dial-target.js';
-import { selectHandshakeVictim } from './half-open.js';
-import { trustEndMs } from './peer-authentication.js';
+import type { BaseConnection } from './base-connection.ts';
+import { readDialTarget } from './dial-target.ts';
+import { selectHandshakeVictim } from './half-open.ts';
+import { trustEndMs } from './peer-authentication.ts';
 import {
   closeReasons,
   type ConnectionStatistics,
@@ -14,8 +14,8 @@ import {
   transportCloseCodes,
   type TransportGauges,
   type TransportOptions,
-} from './transport.js';
-import { transportLimits } from './transport-limits.js';
+} from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
 
 export abstract class BaseTransport<
   Connection extends BaseConnection,

@@ -4,19 +4,19 @@
  */
 import { followStalls, type Task } from '@starling/runtime';
 import type { ConnectionId } from '@starling/gossip';
-import { systemScheduler } from '../clock.js';
-import { requestCollection, residentBytes, residentLimitBytes } from './native-memory.js';
-import type { QuicConnection } from './quic-connection.js';
-import { authenticatePeer } from './peer-authentication.js';
-import { PortWatch, testPort } from './port-watch.js';
+import { systemScheduler } from '../clock.ts';
+import { requestCollection, residentBytes, residentLimitBytes } from './native-memory.ts';
+import type { QuicConnection } from './quic-connection.ts';
+import { authenticatePeer } from './peer-authentication.ts';
+import { PortWatch, testPort } from './port-watch.ts';
 import {
   closeReasons,
   type IncrementCounter,
   transportCloseCodes,
   type TransportOptions,
   unanswered,
-} from './transport.js';
-import { transportLimits } from './transport-limits.js';
+} from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
 
 /** Added to the library's deadlines, so that they have passed when it is called, milliseconds. */
 const nativeDelayMs = 1;

@@ -4,9 +4,9 @@
  */
 import { type Address, BoundedMap, type ConnectionEndCause, type ConnectionId } from '@starling/gossip';
 import { type LinkReading, readHostPort } from '@starling/runtime';
-import { openQuicTransport } from './quic-transport.js';
-import { loadQuiche } from './quiche.js';
-import { openTcpTransport } from './tcp-transport.js';
+import { openQuicTransport } from './quic-transport.ts';
+import { loadQuiche } from './quiche.ts';
+import { openTcpTransport } from './tcp-transport.ts';
 import {
   type ConnectionStatistics,
   numberConnections,
@@ -15,8 +15,8 @@ import {
   type TransportGauges,
   type TransportListener,
   type TransportOptions,
-} from './transport.js';
-import { transportLimits } from './transport-limits.js';
+} from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
 
 /** `auto` is QUIC, and TCP where QUIC does not work. Resolves when it listens. Rejects with the system's error when the address is not available. */
 export async function openTransport(options: TransportOptions, setting: 'auto' | 'quic' | 'tcp'): Promise<Transport> {

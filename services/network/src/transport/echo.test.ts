@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Echo, isEcho, RecentLoss } from './echo.js';
-import { parseSocketDrops } from './socket-drops.js';
+import { Echo, isEcho, RecentLoss } from './echo.ts';
+import { parseSocketDrops } from './socket-drops.ts';
 
 /** `a` asks `count` times. The functions say by the number of the request whether it, or its answer, is lost. */
 function exchange(

@@ -1,6 +1,6 @@
 /** Limits the handshakes of unauthenticated clients, so that no source can keep the others out. */
 import { type EvictionCandidate, selectVictim } from '@starling/runtime/connections';
-import { transportLimits } from './transport-limits.js';
+import { transportLimits } from './transport-limits.ts';
 
 export interface HalfOpenConnection extends EvictionCandidate {
   /** The source by which half-open connections are limited. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { limitCollections } from './native-memory.js';
+import { limitCollections } from './native-memory.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {

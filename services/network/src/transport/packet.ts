@@ -1,5 +1,5 @@
 /** Reads the header of a QUIC packet, as far as it can be read without keys (RFC 9000 section 17). Never throws. */
-import { transportLimits } from './transport-limits.js';
+import { transportLimits } from './transport-limits.ts';
 
 export interface LongHeaderPacket {
   readonly type: 'initial' | 'other-long';

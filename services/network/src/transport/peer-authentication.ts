@@ -1,8 +1,8 @@
 /** Decides whether a peer whose TLS handshake is complete may stay, and for how long. Both transports ask here. */
 import { limits, type PeerCertificate, type Result } from '@starling/gossip';
-import { type Rejection, type TransportOptions, transportCloseCodes } from './transport.js';
-import { transportLimits } from './transport-limits.js';
-import { type OwnLeaf, type PeerRejectionReason, verifyPeerCertificate } from './verify-peer-certificate.js';
+import { type Rejection, type TransportOptions, transportCloseCodes } from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
+import { type OwnLeaf, type PeerRejectionReason, verifyPeerCertificate } from './verify-peer-certificate.ts';
 
 export interface FinishedHandshake {
   /** What the peer presented: DER, leaf first. */

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { type PortAnswer, PortWatch, testPort } from './port-watch.js';
+import { type PortAnswer, PortWatch, testPort } from './port-watch.ts';
 
 it('a port is silent while its owner does not answer, and refuses once it is closed', async () => {
   const socket = createSocket('udp4');

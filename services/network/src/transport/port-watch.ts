@@ -5,7 +5,7 @@
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import type { HostPort } from '@starling/runtime';
-import { transportLimits } from './transport-limits.js';
+import { transportLimits } from './transport-limits.ts';
 
 export type PortAnswer = 'refused' | 'silent' | 'unknown';
 

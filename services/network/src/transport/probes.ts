@@ -10,12 +10,12 @@ import { networkInterfaces } from 'node:os';
 import { connect as connectTls } from 'node:tls';
 import type { Address } from '@starling/gossip';
 import type { HostPort, ProbeResult, ProbeType } from '@starling/runtime';
-import { readDialTarget } from './dial-target.js';
-import { readPacket } from './packet.js';
-import { closeFrame, encodeFrames, type Frame, FrameReader, frameTypes, setupFrame } from './tcp-frames.js';
-import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';
-import type { TransportOptions } from './transport.js';
-import { transportLimits } from './transport-limits.js';
+import { readDialTarget } from './dial-target.ts';
+import { readPacket } from './packet.ts';
+import { closeFrame, encodeFrames, type Frame, FrameReader, frameTypes, setupFrame } from './tcp-frames.ts';
+import { applicationProtocol, signatureAlgorithms } from './tls-parameters.ts';
+import type { TransportOptions } from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
 
 /** `host` and `port` are where this node listens. */
 export type ProbeOptions = Pick<TransportOptions, 'host' | 'port' | 'certificates'>;

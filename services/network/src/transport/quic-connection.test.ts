@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { untilDiallerPingMs } from './quic-connection.js';
-import { transportLimits } from './transport-limits.js';
+import { untilDiallerPingMs } from './quic-connection.ts';
+import { transportLimits } from './transport-limits.ts';
 
 it.each([
   ['on the next tick after a sample', 15_400, false, 2_100],

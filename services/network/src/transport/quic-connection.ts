@@ -4,13 +4,13 @@
  */
 import { limits, type Channel, type ConnectionEndCause, untilTickMs } from '@starling/gossip';
 import type { HostPort, LinkReading, PacketCount } from '@starling/runtime';
-import { BaseConnection, type ConnectionOptions } from './base-connection.js';
-import { Echo, increaseOf, isEcho, RecentLoss } from './echo.js';
-import type { PortWatch } from './port-watch.js';
-import type { NativeConnection } from './quiche.js';
-import { StreamAssembly } from './stream-assembly.js';
-import { isRejectionCode, readPeerReason, unanswered } from './transport.js';
-import { transportLimits } from './transport-limits.js';
+import { BaseConnection, type ConnectionOptions } from './base-connection.ts';
+import { Echo, increaseOf, isEcho, RecentLoss } from './echo.ts';
+import type { PortWatch } from './port-watch.ts';
+import type { NativeConnection } from './quiche.ts';
+import { StreamAssembly } from './stream-assembly.ts';
+import { isRejectionCode, readPeerReason, unanswered } from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
 
 export interface QuicConnectionOptions extends ConnectionOptions {
   readonly native: NativeConnection;

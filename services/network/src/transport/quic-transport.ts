@@ -8,16 +8,16 @@ import { isIP } from 'node:net';
 import type { Address, ConnectionId } from '@starling/gossip';
 import { canonicalIp, formatHostPort, type HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import { AddressValidator } from './address-validation.js';
-import { BaseTransport } from './base-transport.js';
-import { ConnectionLoop } from './connection-loop.js';
-import { readPacket } from './packet.js';
-import { QuicConnection } from './quic-connection.js';
-import { createConfig, loadQuiche, type NativeConnection, type Quiche } from './quiche.js';
-import { watchSocketDrops } from './socket-drops.js';
-import type { ConnectionStatistics, Transport, TransportGauges, TransportOptions } from './transport.js';
-import { transportLimits } from './transport-limits.js';
-import { ownLeafOf } from './verify-peer-certificate.js';
+import { AddressValidator } from './address-validation.ts';
+import { BaseTransport } from './base-transport.ts';
+import { ConnectionLoop } from './connection-loop.ts';
+import { readPacket } from './packet.ts';
+import { QuicConnection } from './quic-connection.ts';
+import { createConfig, loadQuiche, type NativeConnection, type Quiche } from './quiche.ts';
+import { watchSocketDrops } from './socket-drops.ts';
+import type { ConnectionStatistics, Transport, TransportGauges, TransportOptions } from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
+import { ownLeafOf } from './verify-peer-certificate.ts';
 
 /** Resolves when the socket is bound. Rejects with the system's error when the address is not available. */
 export async function openQuicTransport(options: TransportOptions): Promise<Transport> {

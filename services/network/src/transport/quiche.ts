@@ -6,8 +6,8 @@ import { isMainThread } from 'node:worker_threads';
 import type { Quiche } from '@matrixai/quic/native/quiche.js';
 import { limits } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';
-import { transportLimits } from './transport-limits.js';
+import { applicationProtocol, signatureAlgorithms } from './tls-parameters.ts';
+import { transportLimits } from './transport-limits.ts';
 
 export type { Quiche };
 export type NativeConnection = ReturnType<Quiche['Connection']['connect']>;

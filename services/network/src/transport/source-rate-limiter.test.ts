@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { SourceRateLimiter } from './source-rate-limiter.js';
-import { transportLimits } from './transport-limits.js';
+import { SourceRateLimiter } from './source-rate-limiter.ts';
+import { transportLimits } from './transport-limits.ts';
 
 describe('SourceRateLimiter', () => {
   it('limits the rate of each source, whichever addresses of its prefix it uses', () => {

@@ -4,7 +4,7 @@
  */
 import { BoundedMap, TokenBucket } from '@starling/gossip';
 import { ipPrefixOf } from '@starling/runtime/connections';
-import { transportLimits } from './transport-limits.js';
+import { transportLimits } from './transport-limits.ts';
 
 export class SourceRateLimiter {
   readonly #perSource: number;

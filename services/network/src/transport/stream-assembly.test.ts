@@ -1,7 +1,7 @@
 import { seededRandom } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { randomBytes } from '../../../gossip/src/state/random.js';
-import { StreamAssembly } from './stream-assembly.js';
+import { randomBytes } from '../../../gossip/src/state/random.ts';
+import { StreamAssembly } from './stream-assembly.ts';
 
 const maxBytes = 65_536;
 

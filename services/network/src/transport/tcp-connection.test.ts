@@ -1,9 +1,9 @@
 import { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { expect, it, vi } from 'vitest';
-import { describeSocketError, TcpConnection } from './tcp-connection.js';
-import { FrameReader, frameTypes } from './tcp-frames.js';
-import { transportLimits } from './transport-limits.js';
+import { describeSocketError, TcpConnection } from './tcp-connection.ts';
+import { FrameReader, frameTypes } from './tcp-frames.ts';
+import { transportLimits } from './transport-limits.ts';
 
 const nameOf = (type: number) => Object.entries(frameTypes).find(([, known]) => known === type)?.[0];
 

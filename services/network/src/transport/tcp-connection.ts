@@ -6,10 +6,10 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { LinkReading } from '@starling/runtime';
 import type { Channel } from '@starling/gossip';
-import { BaseConnection, type ConnectionOptions } from './base-connection.js';
-import { closeFrame, encodeFrames, type Frame, frameBytes, FrameReader, frameTypes } from './tcp-frames.js';
-import { closedWithoutReason, type TcpReason, unanswered } from './transport.js';
-import { transportLimits } from './transport-limits.js';
+import { BaseConnection, type ConnectionOptions } from './base-connection.ts';
+import { closeFrame, encodeFrames, type Frame, frameBytes, FrameReader, frameTypes } from './tcp-frames.ts';
+import { closedWithoutReason, type TcpReason, unanswered } from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
 
 export interface TcpConnectionOptions extends ConnectionOptions {
   /** Below TLS. */

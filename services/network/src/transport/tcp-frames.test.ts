@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeSetup, encodeFrames, type Frame, FrameReader, frameTypes, setupFrame } from './tcp-frames.js';
+import { decodeSetup, encodeFrames, type Frame, FrameReader, frameTypes, setupFrame } from './tcp-frames.ts';
 
 const frames = fc.array(
   fc.record({ type: fc.constantFrom(...Object.values(frameTypes)), payload: fc.uint8Array({ maxLength: 300 }) }),

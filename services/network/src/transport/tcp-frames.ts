@@ -1,5 +1,5 @@
 /** Frames of a connection over TCP (docs/PROTOCOL.md 2.6): u8 type, three bytes length, payload. */
-import type { TcpReason } from './transport.js';
+import type { TcpReason } from './transport.ts';
 import { limits } from '@starling/gossip';
 
 export const frameTypes = { setup: 0, datagram: 1, stream: 2, ping: 3, pong: 4, close: 5, padding: 6 } as const;

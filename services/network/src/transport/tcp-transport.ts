@@ -17,13 +17,13 @@ import {
 import { canonicalIp, followStalls, formatHostPort, type HostPort, type Task } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { type Handshake, HandshakeGuard } from '@starling/runtime/connections';
-import { BaseTransport } from './base-transport.js';
-import { authenticatePeer } from './peer-authentication.js';
-import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';
-import { systemScheduler } from '../clock.js';
-import { SourceRateLimiter } from './source-rate-limiter.js';
-import { TcpConnection } from './tcp-connection.js';
-import { decodeSetup, frameTypes, type QuicObstacle, setupFrame } from './tcp-frames.js';
+import { BaseTransport } from './base-transport.ts';
+import { authenticatePeer } from './peer-authentication.ts';
+import { applicationProtocol, signatureAlgorithms } from './tls-parameters.ts';
+import { systemScheduler } from '../clock.ts';
+import { SourceRateLimiter } from './source-rate-limiter.ts';
+import { TcpConnection } from './tcp-connection.ts';
+import { decodeSetup, frameTypes, type QuicObstacle, setupFrame } from './tcp-frames.ts';
 import {
   closeReasons,
   type ConnectionStatistics,
@@ -33,9 +33,9 @@ import {
   transportCloseCodes,
   type TransportOptions,
   unanswered,
-} from './transport.js';
-import { transportLimits } from './transport-limits.js';
-import { type OwnLeaf, ownLeafOf } from './verify-peer-certificate.js';
+} from './transport.ts';
+import { transportLimits } from './transport-limits.ts';
+import { type OwnLeaf, ownLeafOf } from './verify-peer-certificate.ts';
 
 export interface TcpTransportOptions extends TransportOptions {
   readonly quicObstacle: QuicObstacle;

@@ -5,7 +5,7 @@
 import type { LinkReading } from '@starling/runtime';
 import type { Address, Channel, ConnectionEndCause, ConnectionId, Input } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import { transportLimits } from './transport-limits.js';
+import { transportLimits } from './transport-limits.ts';
 
 /** Why a connection uses TCP instead of QUIC. */
 export type TcpReason = 'udp-unanswered' | 'no-quic' | 'setting';

@@ -2,8 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { decodeCredential, fromHex } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { createTestAuthority } from '../../../../test/support/authority.js';
-import { ownLeafOf, verifyPeerCertificate } from './verify-peer-certificate.js';
+import { createTestAuthority } from '../../../../test/support/authority.ts';
+import { ownLeafOf, verifyPeerCertificate } from './verify-peer-certificate.ts';
 
 const cluster = 'starling';
 const der = (pem: string) => new X509Certificate(pem).raw;

@@ -2,9 +2,9 @@ import { X509Certificate } from 'node:crypto';
 import { paths, type SnapshotMessage } from '@starling/contract';
 import { keyIdOf, OpenSslCertificate } from '@starling/runtime/certificates';
 import { expect, it } from 'vitest';
-import { useApiRig } from '../../../../test/support/api-rig.js';
-import { nextMessage, waitForClose } from '../../../../test/support/web-socket.js';
-import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
+import { useApiRig } from '../../../../test/support/api-rig.ts';
+import { nextMessage, waitForClose } from '../../../../test/support/web-socket.ts';
+import { RevocationFilter } from '../../../network/src/certificates/revoked.ts';
 
 const rig = useApiRig();
 

@@ -6,18 +6,18 @@ import { apiRoutes, catchingUpHeader, healthCheckHeader, paths, ProblemError, so
 import { parseSpiffeId } from '@starling/gossip';
 import { checkLoopbackHost, createHttpApp } from '@starling/http';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { requireTrustedClient } from './client-identity.js';
-import { maySeeConnections, withoutConnections } from './connection-privacy.js';
-import type { Api, ApiOptions } from './api-types.js';
-import { apiLimits } from './api-limits.js';
-import { isExpiredOwner, mayBeExpiredOwner } from './expired-owner.js';
-import { historyHandlers } from './history-handlers.js';
-import { nodeHandlers } from './node-handlers.js';
-import { addOpenApiRoute } from './openapi-route.js';
-import { addRoutes, type Audience } from './routes.js';
-import { secureContext } from './secure-context.js';
-import { Streams } from './streams.js';
-import { Writes } from './writes.js';
+import { requireTrustedClient } from './client-identity.ts';
+import { maySeeConnections, withoutConnections } from './connection-privacy.ts';
+import type { Api, ApiOptions } from './api-types.ts';
+import { apiLimits } from './api-limits.ts';
+import { isExpiredOwner, mayBeExpiredOwner } from './expired-owner.ts';
+import { historyHandlers } from './history-handlers.ts';
+import { nodeHandlers } from './node-handlers.ts';
+import { addOpenApiRoute } from './openapi-route.ts';
+import { addRoutes, type Audience } from './routes.ts';
+import { secureContext } from './secure-context.ts';
+import { Streams } from './streams.ts';
+import { Writes } from './writes.ts';
 
 export interface ApiServer extends Omit<Api, 'address'> {
   accept(socket: Socket): void;

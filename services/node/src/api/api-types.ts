@@ -2,7 +2,7 @@ import type { NodesResponse, RouteHandlers } from '@starling/contract';
 import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { NodeHandlerOptions } from './node-handlers.js';
+import type { NodeHandlerOptions } from './node-handlers.ts';
 
 /** The handlers that need code of the monitor. Every node has the three that are named here. */
 export type MonitorHandlers = Partial<RouteHandlers> &

@@ -6,9 +6,9 @@ import { createServer, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { isLoopbackName } from '@starling/contract';
 import { listenOn } from '@starling/http';
-import type { ApiServer } from './api-server.js';
-import type { Api, ApiOptions } from './api-types.js';
-import { secureContext } from './secure-context.js';
+import type { ApiServer } from './api-server.ts';
+import type { Api, ApiOptions } from './api-types.ts';
+import { secureContext } from './secure-context.ts';
 
 /** Rejects if it cannot listen on the address, if the certificates are unusable, and for plain HTTP beyond loopback. */
 export async function startApi(options: ApiOptions): Promise<Api> {
@@ -21,7 +21,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   let loading: Promise<void> | undefined;
   const load = async (): Promise<void> => {
     try {
-      const { createApiServer } = await import('./api-server.js');
+      const { createApiServer } = await import('./api-server.ts');
       server = await createApiServer({ ...options, startedAtMs });
       // The certificates may have been renewed meanwhile.
       server.reload();

@@ -5,7 +5,7 @@ import { type ApiClient, parsePerson, type Person, personHeader, ProblemError, s
 import { decodeCertificate } from '@starling/gossip';
 import { keyIdOf } from '@starling/runtime/certificates';
 import type { FastifyRequest } from 'fastify';
-import { maySeeConnections } from './connection-privacy.js';
+import { maySeeConnections } from './connection-privacy.ts';
 
 /** Only a gateway stands behind a proxy, so another member cannot claim that a proxy has authenticated the name. */
 export function senderOf({ raw, headers }: FastifyRequest): {

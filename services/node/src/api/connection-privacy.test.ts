@@ -8,7 +8,7 @@ import {
   type SnapshotMessage,
 } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { clock, other, selfId, useApiRig } from '../../../../test/support/api-rig.js';
+import { clock, other, selfId, useApiRig } from '../../../../test/support/api-rig.ts';
 
 const rig = useApiRig();
 

@@ -6,7 +6,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { ApiOptions } from './api-types.js';
+import type { ApiOptions } from './api-types.ts';
 
 type OwnCertificates = ReturnType<ApiOptions['tls']>;
 

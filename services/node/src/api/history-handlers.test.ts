@@ -2,9 +2,9 @@ import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { mainMetrics } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { createView } from '../../../../test/support/network-view.js';
-import { historyHandlers } from './history-handlers.js';
-import { jsonBody } from './json-body.js';
+import { createView } from '../../../../test/support/network-view.ts';
+import { historyHandlers } from './history-handlers.ts';
+import { jsonBody } from './json-body.ts';
 
 it('streams the past of a large network, with the same series and their definitions', async () => {
   const { now, core, view, apply } = createView();

@@ -11,9 +11,9 @@ import {
 } from '@starling/contract';
 import { limits, type Now } from '@starling/gossip';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { LazyBody } from './json-body.js';
-import { findId } from './route-parts.js';
-import { readRange } from './time-query.js';
+import type { LazyBody } from './json-body.ts';
+import { findId } from './route-parts.ts';
+import { readRange } from './time-query.ts';
 
 /** The fast and the slow metrics. */
 const maxSeriesOfNode = 2 * limits.maxMetrics;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { apiLimits } from './api-limits.js';
-import { Journal } from './journal.js';
+import { apiLimits } from './api-limits.ts';
+import { Journal } from './journal.ts';
 
 const event = (text: string) => ({
   type: 'joined' as const,

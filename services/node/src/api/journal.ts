@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { ChangeListener, NodeChange } from '@starling/telemetry/view/network-reader';
-import { apiLimits } from './api-limits.js';
+import { apiLimits } from './api-limits.ts';
 
 interface Frame {
   readonly sequence: number;

@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { jsonBody } from './json-body.js';
+import { jsonBody } from './json-body.ts';
 
 it('writes a small body at once, as JSON.stringify does', () => {
   const body = { text: 'a"\n', absent: undefined, none: null, empty: [], list: [1, { a: [2] }], object: { b: 'ü' } };

@@ -2,8 +2,8 @@
 import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { NodeId, Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { LazyBody } from './json-body.js';
-import { findId, throwUnknownNode } from './route-parts.js';
+import type { LazyBody } from './json-body.ts';
+import { findId, throwUnknownNode } from './route-parts.ts';
 
 export interface NodeHandlerOptions {
   readonly view: NetworkReader;

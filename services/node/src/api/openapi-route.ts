@@ -14,7 +14,7 @@ export function addOpenApiRoute(app: FastifyInstance, version: string): void {
 /** The generator is a plugin that must see each route being added, so the routes are added again to a server that never listens. */
 async function describeRoutes(routes: readonly RouteOptions[], version: string): Promise<object> {
   const { default: fastifySwagger } = await import('@fastify/swagger');
-  const { describeApi } = await import('./openapi.js');
+  const { describeApi } = await import('./openapi.ts');
   const copy = fastify({ exposeHeadRoutes: false, schemaController });
   copy.setValidatorCompiler(() => () => true);
   await copy.register(fastifySwagger, { openapi: { openapi: '3.1.0', info: { title: 'Starling node', version } } });

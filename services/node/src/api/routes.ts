@@ -15,9 +15,9 @@ import {
 import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/http';
 import { separateTurns } from '@starling/runtime';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { jsonBody } from './json-body.js';
-import type { Streams } from './streams.js';
-import type { WriteOperation, Writes } from './writes.js';
+import { jsonBody } from './json-body.ts';
+import type { Streams } from './streams.ts';
+import type { WriteOperation, Writes } from './writes.ts';
 
 type Handler = (request: FastifyRequest) => object | Promise<object>;
 

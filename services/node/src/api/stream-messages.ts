@@ -2,10 +2,10 @@ import type { ChangesMessage, NodeSummary, SnapshotMessage, StreamedNode, Stream
 import { isProgram, mainMetrics } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { apiLimits } from './api-limits.js';
-import type { FindingChanges } from './finding-changes.js';
-import type { Changes, Journal } from './journal.js';
-import { jsonPieces } from './json-body.js';
+import { apiLimits } from './api-limits.ts';
+import type { FindingChanges } from './finding-changes.ts';
+import type { Changes, Journal } from './journal.ts';
+import { jsonPieces } from './json-body.ts';
 
 const streamedMetrics: ReadonlySet<string> = new Set(mainMetrics);
 /** The default metrics of prom-client, which usually precede the program's own metrics in a registry. */

@@ -4,11 +4,11 @@ import type { Now } from '@starling/gossip';
 import { chunksInSlices } from '@starling/runtime';
 import { WebSocketLiveness, type WebSocket, webSocketCloseCodes } from '@starling/http';
 import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
-import { apiLimits } from './api-limits.js';
-import { FindingChanges } from './finding-changes.js';
-import { Journal } from './journal.js';
-import { chunkLength } from './json-body.js';
-import { type MessageText, StreamMessages } from './stream-messages.js';
+import { apiLimits } from './api-limits.ts';
+import { FindingChanges } from './finding-changes.ts';
+import { Journal } from './journal.ts';
+import { chunkLength } from './json-body.ts';
+import { type MessageText, StreamMessages } from './stream-messages.ts';
 
 interface Client {
   readonly socket: WebSocket;

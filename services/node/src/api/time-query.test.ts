@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readRange, readQueryTime } from './time-query.js';
+import { readRange, readQueryTime } from './time-query.ts';
 
 const nowMs = Date.parse('2026-12-22T12:00:30Z');
 const dayMs = 86_400_000;

@@ -1,9 +1,9 @@
 import { apiRoutes, paths, ProblemError } from '@starling/contract';
 import { Findings } from '@starling/monitor/core/findings/findings';
 import { expect, it } from 'vitest';
-import { useApiRig } from '../../../../test/support/api-rig.js';
-import { declaredDataFiles } from '../../../../test/processes/compatibility/stored-files.js';
-import { filesOfWrites } from './writes.js';
+import { useApiRig } from '../../../../test/support/api-rig.ts';
+import { declaredDataFiles } from '../../../../test/processes/compatibility/stored-files.ts';
+import { filesOfWrites } from './writes.ts';
 
 const rig = useApiRig();
 

@@ -10,8 +10,8 @@ import { setImmediate } from 'node:timers/promises';
 import { type apiRoutes, listOf, ProblemError } from '@starling/contract';
 import { identityOf, RememberedResults } from '@starling/http';
 import type { FastifyRequest } from 'fastify';
-import type { ApiOptions } from './api-types.js';
-import { senderOf } from './client-identity.js';
+import type { ApiOptions } from './api-types.ts';
+import { senderOf } from './client-identity.ts';
 
 type Routes = typeof apiRoutes;
 export type WriteOperation = { [Id in keyof Routes]: Routes[Id]['method'] extends 'POST' ? Id : never }[keyof Routes];

@@ -9,7 +9,7 @@ import {
   type SourceOptions,
   StartError,
 } from '@starling/network';
-import type { Settings } from '../own-settings.js';
+import type { Settings } from '../own-settings.ts';
 
 export { certificateFile, submitRequest } from '@starling/network';
 

@@ -1,7 +1,7 @@
 import type { EngineEvent } from '@starling/gossip';
 import { type LogOptions, createLog } from '@starling/runtime';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EventLog } from './event-log.js';
+import { EventLog } from './event-log.ts';
 
 const id = 'aa'.repeat(32);
 const now = { monotonicMs: 1_000, wallMs: 0 };

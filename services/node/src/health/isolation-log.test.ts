@@ -1,6 +1,6 @@
 import { createLog } from '@starling/runtime';
 import { beforeEach, expect, it } from 'vitest';
-import { IsolationLog } from './isolation-log.js';
+import { IsolationLog } from './isolation-log.ts';
 
 const address = '192.0.2.1:9740';
 const since = '2026-12-18T14:22:05.000Z';

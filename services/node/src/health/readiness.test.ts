@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type ReadinessFacts, readinessOf } from './readiness.js';
+import { type ReadinessFacts, readinessOf } from './readiness.ts';
 
 const healthy: ReadinessFacts = {
   notAfterMs: 2_000,

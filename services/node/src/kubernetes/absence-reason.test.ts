@@ -1,6 +1,6 @@
 import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { describe, expect, it } from 'vitest';
-import { absenceReasonOf, podFacts, statefulSetFacts } from './absence-reason.js';
+import { absenceReasonOf, podFacts, statefulSetFacts } from './absence-reason.ts';
 
 /** Only the fields that matter. */
 const factsOfPod = (object: object) => podFacts(object as V1Pod);

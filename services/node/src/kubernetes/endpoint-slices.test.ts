@@ -1,6 +1,6 @@
 import type { V1EndpointSlice } from '@kubernetes/client-node';
 import { expect, it } from 'vitest';
-import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.js';
+import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.ts';
 
 const slice = (endpoints: readonly object[], port: object = { name: 'gossip', port: 9_740, protocol: 'UDP' }) =>
   addressesOfSlice({ ports: [{ name: 'api', port: 9_741 }, port], endpoints } as unknown as V1EndpointSlice);

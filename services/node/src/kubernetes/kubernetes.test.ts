@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { eventually } from '../../../../test/support/eventually.ts';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { connectToKubernetes, type Kubernetes } from './kubernetes.js';
+import { connectToKubernetes, type Kubernetes } from './kubernetes.ts';
 
 const slices = '/apis/discovery.k8s.io/v1/namespaces/demo/endpointslices';
 const pods = '/api/v1/namespaces/demo/pods';

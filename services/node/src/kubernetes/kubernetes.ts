@@ -1,14 +1,14 @@
 /** What the node uses of the Kubernetes API. compose.ts loads this on demand, because the client takes memory. */
 import type { Address, Now, Random } from '@starling/gossip';
-import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.js';
-import { anchorReplacer } from './anchor.js';
+import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.ts';
+import { anchorReplacer } from './anchor.ts';
 import { certificateRequests } from '@starling/network/kubernetes/certificate-requests';
 import { type KubernetesClient, openClient } from '@starling/network/kubernetes/client';
-import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.js';
+import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.ts';
 import { Informer, type InformerLimits } from '@starling/telemetry/kubernetes/informer';
 import { type LabelOptions, readMachineLabelsPatiently } from '@starling/telemetry/kubernetes/machine-labels';
 import { volumeClaims } from '@starling/telemetry/kubernetes/volume-claims';
-import type { KubernetesSettings } from '../kubernetes-settings.js';
+import type { KubernetesSettings } from '../kubernetes-settings.ts';
 
 export interface KubernetesOptions extends KubernetesSettings {
   readonly limits?: Partial<InformerLimits>;

@@ -6,10 +6,10 @@ import { networkEvents } from '@starling/monitor/network-incidents';
 import { pastFindings } from '@starling/monitor/past-findings';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { MonitorHandlers } from '../api/api-types.js';
-import { historyDefinitionsOf } from '../api/history-handlers.js';
-import { findId } from '../api/route-parts.js';
-import { readQueryTime } from '../api/time-query.js';
+import type { MonitorHandlers } from '../api/api-types.ts';
+import { historyDefinitionsOf } from '../api/history-handlers.ts';
+import { findId } from '../api/route-parts.ts';
+import { readQueryTime } from '../api/time-query.ts';
 
 /** @param logged returns the incident log of this node */
 export function commonHandlers(

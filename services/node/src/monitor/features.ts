@@ -15,9 +15,9 @@ import type { CertificateSource, Member } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureList, ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
-import type { NodeBase } from '../wiring/base.js';
-import { type FeatureDependencies, featureResources, type RunningFeatures } from '../wiring/features.js';
-import { watchErrorLogger } from '../wiring/kubernetes.js';
+import type { NodeBase } from '../wiring/base.ts';
+import { type FeatureDependencies, featureResources, type RunningFeatures } from '../wiring/features.ts';
+import { watchErrorLogger } from '../wiring/kubernetes.ts';
 
 /** What only the monitor uses of the outside world. The virtual fleet (test/fleet) replaces these parts. */
 export interface MonitorResources extends Pick<NodeServices, 'probes' | 'openReceiverTransport'> {

@@ -10,8 +10,8 @@ import {
   self,
   third,
   type ViewFixture,
-} from '../../../../test/support/network-view.js';
-import { FindingChanges } from '../api/finding-changes.js';
+} from '../../../../test/support/network-view.ts';
+import { FindingChanges } from '../api/finding-changes.ts';
 import { networkExposition } from '@starling/telemetry/prometheus/network-exposition';
 
 const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };

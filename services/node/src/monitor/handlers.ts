@@ -1,11 +1,11 @@
 /** The routes of a full node that need the monitor, apart from the routes that single features serve. */
 import type { RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import type { ApiOptions } from '../api/api-types.js';
-import { commonHandlers } from './common-handlers.js';
-import { incidentHandlers, type IncidentsReader } from './incident-handlers.js';
-import { serviceHandlers } from './service-handlers.js';
-import { summaryHandlers } from './summary-handlers.js';
+import type { ApiOptions } from '../api/api-types.ts';
+import { commonHandlers } from './common-handlers.ts';
+import { incidentHandlers, type IncidentsReader } from './incident-handlers.ts';
+import { serviceHandlers } from './service-handlers.ts';
+import { summaryHandlers } from './summary-handlers.ts';
 
 export function monitorHandlers(
   findings: IncidentsReader,

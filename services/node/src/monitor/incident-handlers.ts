@@ -12,8 +12,8 @@ import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { networkIncidents } from '@starling/monitor/network-incidents';
 import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
-import { throwUnknownNode } from '../api/route-parts.js';
-import { readQueryTime } from '../api/time-query.js';
+import { throwUnknownNode } from '../api/route-parts.ts';
+import { readQueryTime } from '../api/time-query.ts';
 
 /** An answer has at most this many incidents; the newest are kept. */
 const maxIncidents = 5_000;

@@ -1,12 +1,12 @@
 import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starling/contract';
 import type { FindingDraft } from '@starling/monitor/core/findings/finder';
 import { expect, it } from 'vitest';
-import { contractError } from '../../../../test/support/contract-check.js';
-import { createView, findingsOfView, other } from '../../../../test/support/network-view.js';
-import { incidentHandlers } from './incident-handlers.js';
-import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
-import { IncidentKeeper } from './incident-keeper.js';
-import { commonHandlers } from './common-handlers.js';
+import { contractError } from '../../../../test/support/contract-check.ts';
+import { createView, findingsOfView, other } from '../../../../test/support/network-view.ts';
+import { incidentHandlers } from './incident-handlers.ts';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { IncidentKeeper } from './incident-keeper.ts';
+import { commonHandlers } from './common-handlers.ts';
 import { networkEvents } from '@starling/monitor/network-incidents';
 
 /** The finding of the example in docs/develop/extending.md. Its feature knows nothing of incidents. */

@@ -3,13 +3,13 @@ import { openReceiverClient } from '@starling/monitor/alerting/notifications/rec
 import { Findings } from '@starling/monitor/core/findings/findings';
 import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import type { KubernetesApi } from '../kubernetes/kubernetes.js';
-import type { NodeMode } from '../wiring/mode.js';
-import { type MonitorResources, startFeatures } from './features.js';
-import { monitorHandlers } from './handlers.js';
-import { IncidentKeeper } from './incident-keeper.js';
+import type { KubernetesApi } from '../kubernetes/kubernetes.ts';
+import type { NodeMode } from '../wiring/mode.ts';
+import { type MonitorResources, startFeatures } from './features.ts';
+import { monitorHandlers } from './handlers.ts';
+import { IncidentKeeper } from './incident-keeper.ts';
 
-export { readSettings, settingDefinitions } from './settings.js';
+export { readSettings, settingDefinitions } from './settings.ts';
 
 /** Returns the mode with the real clients for probes, messages and the Kubernetes API. */
 export async function openMonitorMode(version: string, kubernetesApi: KubernetesApi | null): Promise<NodeMode> {

@@ -5,7 +5,7 @@ import { finderViewOf } from '@starling/monitor/core/findings/finder';
 import type { Job } from '@starling/monitor/service-drafts';
 import { listServices } from '@starling/monitor/service-list';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { IncidentsReader } from './incident-handlers.js';
+import type { IncidentsReader } from './incident-handlers.ts';
 
 /** Returns no handler if a feature that is a source has not started. */
 export function serviceHandlers(

@@ -1,9 +1,9 @@
 import { settingsOfList } from '@starling/telemetry/feature/feature-list';
 import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
 import { describe, expect, it } from 'vitest';
-import { monitorSettingNames } from '../monitor-setting-names.js';
-import { ownSettings, withoutSecrets } from '../own-settings.js';
-import { readSettings, settingDefinitions } from './settings.js';
+import { monitorSettingNames } from '../monitor-setting-names.ts';
+import { ownSettings, withoutSecrets } from '../own-settings.ts';
+import { readSettings, settingDefinitions } from './settings.ts';
 
 const required = { STARLING_CERTIFICATE_DIR: '/c', STARLING_TRUST_DIR: '/t' };
 

@@ -8,8 +8,8 @@ import {
   ownSettings,
   readSettingsWith,
   type Settings,
-} from '../own-settings.js';
-import { readTelemetryOnlySettings } from '../telemetry-only.js';
+} from '../own-settings.ts';
+import { readTelemetryOnlySettings } from '../telemetry-only.ts';
 
 const featureSettings = { ...settingsOfList(nodeFeatures), ...probeSettings };
 

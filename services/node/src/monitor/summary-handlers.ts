@@ -21,9 +21,9 @@ import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
 import { networkEvents, networkIncidents } from '@starling/monitor/network-incidents';
 import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { readQueryTime } from '../api/time-query.js';
-import { findGaps, type Gap } from './data-gaps.js';
-import type { IncidentsReader } from './incident-handlers.js';
+import { readQueryTime } from '../api/time-query.ts';
+import { findGaps, type Gap } from './data-gaps.ts';
+import type { IncidentsReader } from './incident-handlers.ts';
 
 const maxEntriesOfType = 1_000;
 /** The nodes keep their stops and starts for this long. */

@@ -1,6 +1,6 @@
 /** What exists before all other parts of a node. */
-import type { Platform } from './platform.js';
-import type { NodeResources } from './resources.js';
+import type { Platform } from './platform.ts';
+import type { NodeResources } from './resources.ts';
 
 export interface NodeBase extends NodeResources {
   readonly platform: Platform;

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnNode } from '@starling/telemetry/feature/feature';
 import { type CertificateSource, loadCertificateCheck } from '@starling/network';
-import { certificateFile, openCertificateSource, submitRequest } from '../certificates/certificates.js';
-import type { NodeResources } from './resources.js';
+import { certificateFile, openCertificateSource, submitRequest } from '../certificates/certificates.ts';
+import type { NodeResources } from './resources.ts';
 
 export interface OpenCertificates extends CertificateSource {
   readonly renewalObstacle: NonNullable<OwnNode['renewalObstacle']>;

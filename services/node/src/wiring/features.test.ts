@@ -3,13 +3,13 @@ import { type FeatureList, listFeatures } from '@starling/telemetry/feature/feat
 import type { Needs, NodeServices } from '@starling/telemetry/feature/needs';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
-import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
-import type { LocalMember } from '../../../network/src/local-member.js';
-import { memberOf } from '../../../network/src/member.js';
-import type { NodeBase } from './base.js';
-import { type FeatureDependencies, featureResources, RunningFeatures } from './features.js';
-import { contextOf } from '../../../telemetry/src/feature/context.fixture.js';
+import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
+import { RevocationFilter } from '../../../network/src/certificates/revoked.ts';
+import type { LocalMember } from '../../../network/src/local-member.ts';
+import { memberOf } from '../../../network/src/member.ts';
+import type { NodeBase } from './base.ts';
+import { type FeatureDependencies, featureResources, RunningFeatures } from './features.ts';
+import { contextOf } from '../../../telemetry/src/feature/context.fixture.ts';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 

@@ -15,9 +15,9 @@ import type { NodeServices } from '@starling/telemetry/feature/needs';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { RecordPublisher } from '@starling/telemetry/records/record-publisher';
 import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
-import type { NodeBase } from './base.js';
-import type { OpenCertificates } from './certificates.js';
-import type { Gossip } from './gossip.js';
+import type { NodeBase } from './base.ts';
+import type { OpenCertificates } from './certificates.ts';
+import type { Gossip } from './gossip.ts';
 
 export interface FeatureDependencies extends Pick<Gossip, 'member' | 'view'> {
   readonly certificates: OpenCertificates;

@@ -4,12 +4,12 @@ import { type Application, type CertificateSource, createMember, type Member } f
 import { longKinds } from '@starling/telemetry/history/format/long-recap';
 import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import { NetworkState } from '@starling/telemetry/view/network-state';
-import { EventLog, logKeyUse } from '../health/event-log.js';
-import { IsolationLog } from '../health/isolation-log.js';
-import type { Kubernetes } from '../kubernetes/kubernetes.js';
-import type { Settings } from '../own-settings.js';
-import type { NodeBase } from './base.js';
-import { startKubernetes } from './kubernetes.js';
+import { EventLog, logKeyUse } from '../health/event-log.ts';
+import { IsolationLog } from '../health/isolation-log.ts';
+import type { Kubernetes } from '../kubernetes/kubernetes.ts';
+import type { Settings } from '../own-settings.ts';
+import type { NodeBase } from './base.ts';
+import { startKubernetes } from './kubernetes.ts';
 
 export interface GossipOptions {
   readonly kinds: readonly KnownKind[];

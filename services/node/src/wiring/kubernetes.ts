@@ -1,10 +1,10 @@
 /** The optional use of the Kubernetes API. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.js';
+import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.ts';
 import { replicaLabel } from '@starling/gossip';
-import type { Settings } from '../own-settings.js';
+import type { Settings } from '../own-settings.ts';
 import type { NetworkState } from '@starling/telemetry/view/network-state';
-import type { NodeBase } from './base.js';
+import type { NodeBase } from './base.ts';
 
 /** Loaded on demand, because the client takes memory. */
 export async function openKubernetesApi({
@@ -13,7 +13,7 @@ export async function openKubernetesApi({
   kubernetes,
 }: Settings): Promise<KubernetesApi | null> {
   if (certificates.source !== 'request' && machine === null && kubernetes === null) return null;
-  const { connectToKubernetes } = await import('../kubernetes/kubernetes.js');
+  const { connectToKubernetes } = await import('../kubernetes/kubernetes.ts');
   return connectToKubernetes();
 }
 

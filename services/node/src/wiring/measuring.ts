@@ -9,8 +9,8 @@ import { userMetricCollector } from '@starling/telemetry/measuring/user-metrics'
 import { watchTextFiles } from '@starling/telemetry/measuring/user-sources';
 import { fromMultiple, isReplica, metricId, toMultiple } from '@starling/gossip';
 import { Sampler } from '@starling/telemetry/measuring/sampler';
-import type { Settings } from '../own-settings.js';
-import type { NodeBase } from './base.js';
+import type { Settings } from '../own-settings.ts';
+import type { NodeBase } from './base.ts';
 
 export interface Measuring {
   readonly sampler: Sampler;

@@ -15,10 +15,10 @@ import { nodeExposition, nodeMetricsPath, scrapeTargets } from '@starling/teleme
 import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import type { FindingsReader } from '@starling/telemetry/view/network-reader';
 import { NetworkState } from '@starling/telemetry/view/network-state';
-import type { Api } from '../api/api-types.js';
-import { readinessOf } from '../health/readiness.js';
-import type { NodeBase } from './base.js';
-import type { Measuring } from './measuring.js';
+import type { Api } from '../api/api-types.ts';
+import { readinessOf } from '../health/readiness.ts';
+import type { NodeBase } from './base.ts';
+import type { Measuring } from './measuring.ts';
 
 export interface StartedParts {
   readonly view: NetworkState;

@@ -3,9 +3,9 @@ import type { EngineEvent, Now } from '@starling/gossip';
 import type { ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import type { FindingsReader } from '@starling/telemetry/view/network-reader';
-import type { ApiOptions } from '../api/api-types.js';
-import type { NodeBase } from './base.js';
-import type { FeatureDependencies, RunningFeatures } from './features.js';
+import type { ApiOptions } from '../api/api-types.ts';
+import type { NodeBase } from './base.ts';
+import type { FeatureDependencies, RunningFeatures } from './features.ts';
 
 export type OnStop = (stop: () => Promise<void> | void) => void;
 

@@ -8,9 +8,9 @@ import {
   watchRetirementRequest,
 } from '@starling/network';
 import { openMetricsPort } from '@starling/http';
-import { startApi } from '../api/api.js';
-import type { NodeResources } from './resources.js';
-import { openCertificates } from './certificates.js';
+import { startApi } from '../api/api.ts';
+import type { NodeResources } from './resources.ts';
+import { openCertificates } from './certificates.ts';
 
 export interface Platform {
   readonly openMetricsPort: typeof openMetricsPort;

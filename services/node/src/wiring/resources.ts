@@ -3,8 +3,8 @@ import type { Machine } from '@starling/telemetry/machine/machine';
 import type { NodeServices } from '@starling/telemetry/feature/needs';
 import type { Log, Workload } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';
-import type { KubernetesApi } from '../kubernetes/kubernetes.js';
-import type { Settings } from '../own-settings.js';
+import type { KubernetesApi } from '../kubernetes/kubernetes.ts';
+import type { Settings } from '../own-settings.ts';
 
 /** What the process provides to the node. */
 export interface ProcessContext {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { distinctName, printable, printableJson } from './printable.js';
+import { distinctName, printable, printableJson } from './printable.ts';
 
 const harmful = [
   '\n',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { compileValidator } from './schema-validator.js';
+import { compileValidator } from './schema-validator.ts';
 
 it.each([
   [{ type: 'string' }, ['', 'x'], [1, null, undefined, [], {}]],

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { createTestAuthority, type IssuedLeaf, type TestAuthority } from '../../../../test/support/authority.js';
-import { checkCertificates } from './certificates.js';
-import { type CertificatePaths, readCertificateFiles, readRoots } from './certificate-files.js';
+import { createTestAuthority, type IssuedLeaf, type TestAuthority } from '../../../../test/support/authority.ts';
+import { checkCertificates } from './certificates.ts';
+import { type CertificatePaths, readCertificateFiles, readRoots } from './certificate-files.ts';
 
 let root: TestAuthority;
 let leaf: IssuedLeaf;

@@ -6,12 +6,12 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { limits, toHex } from '@starling/gossip/format';
-import { stampOfFiles } from '../file-stamp.js';
-import { decodeForeignText } from '../text-file.js';
-import { describeUnusablePem, parseCertificates, sha256 } from './certificate.js';
-import { CertificateError } from './certificate-error.js';
-import type { LeafFiles } from './certificates.js';
-import { TrustedRoots } from './trusted-roots.js';
+import { stampOfFiles } from '../file-stamp.ts';
+import { decodeForeignText } from '../text-file.ts';
+import { describeUnusablePem, parseCertificates, sha256 } from './certificate.ts';
+import { CertificateError } from './certificate-error.ts';
+import type { LeafFiles } from './certificates.ts';
+import { TrustedRoots } from './trusted-roots.ts';
 
 export interface CertificatePaths {
   /** Holds tls.crt (leaf and intermediates) and tls.key. */

@@ -16,8 +16,8 @@ import {
   parseCertificates,
   parsePrivateKey,
   sha256,
-} from './certificate.js';
-import { CertificateError, toCertificateError } from './certificate-error.js';
+} from './certificate.ts';
+import { CertificateError, toCertificateError } from './certificate-error.ts';
 import {
   type BuiltChain,
   type ChainFailure,
@@ -25,8 +25,8 @@ import {
   findChains,
   handoverMs,
   latestEndOf,
-} from './chain-building.js';
-import type { TrustedRoots } from './trusted-roots.js';
+} from './chain-building.ts';
+import type { TrustedRoots } from './trusted-roots.ts';
 
 /** Chain, key and roots as TLS libraries take them, PEM. */
 export interface TlsCertificates {

@@ -16,8 +16,8 @@ import {
   type Result,
   type TrustedChain,
 } from '@starling/gossip/format';
-import { type OpenSslCertificate, runCheck } from './certificate.js';
-import { hasLoop, issuersOf, type Path, type TrustedRoots } from './trusted-roots.js';
+import { type OpenSslCertificate, runCheck } from './certificate.ts';
+import { hasLoop, issuersOf, type Path, type TrustedRoots } from './trusted-roots.ts';
 
 export interface BuiltChain extends TrustedChain<boolean> {
   /** The leaf and its intermediates, without the trusted certificates above them. */

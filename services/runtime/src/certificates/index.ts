@@ -1,4 +1,4 @@
-export { renewalLeadMsOf } from './authority-renewal.js';
+export { renewalLeadMsOf } from './authority-renewal.ts';
 export {
   keyIdOf,
   leafKeyType,
@@ -7,15 +7,15 @@ export {
   parsePrivateKey,
   runCheck,
   sha256,
-} from './certificate.js';
-export { CertificateError, toCertificateError } from './certificate-error.js';
+} from './certificate.ts';
+export { CertificateError, toCertificateError } from './certificate-error.ts';
 export {
   type CertificatePaths,
   parseRoots,
   readCertificateFiles,
   stampOfCertificateFiles,
   readRoots,
-} from './certificate-files.js';
+} from './certificate-files.ts';
 export {
   type Authority,
   buildTls,
@@ -23,7 +23,7 @@ export {
   checkCertificates,
   type LeafFiles,
   type TlsCertificates,
-} from './certificates.js';
-export { findChains, usableChainsOf } from './chain-building.js';
-export { RecentRoots } from './recent-roots.js';
-export { TrustedRoots } from './trusted-roots.js';
+} from './certificates.ts';
+export { findChains, usableChainsOf } from './chain-building.ts';
+export { RecentRoots } from './recent-roots.ts';
+export { TrustedRoots } from './trusted-roots.ts';

@@ -6,9 +6,9 @@ import {
   issueLeaf,
   isVerified,
   type OpenSslRequest,
-} from '../../../../test/support/openssl.js';
-import { parseRoots } from './certificate-files.js';
-import { checkCertificates } from './certificates.js';
+} from '../../../../test/support/openssl.ts';
+import { parseRoots } from './certificate-files.ts';
+import { checkCertificates } from './certificates.ts';
 
 /** `openssl x509 -req -signkey` has made this root. Since OpenSSL 3.2, that command writes version 3. */
 const version1Root = `-----BEGIN CERTIFICATE-----

@@ -1,5 +1,5 @@
 import { equalBytes, limits } from '@starling/gossip/format';
-import { TrustedRoots } from './trusted-roots.js';
+import { TrustedRoots } from './trusted-roots.ts';
 
 /** How long a root stays trusted after it was removed. */
 const graceMs = 600_000;

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { createTestAuthority } from '../../../../test/support/authority.js';
-import { TrustedRoots } from './trusted-roots.js';
+import { createTestAuthority } from '../../../../test/support/authority.ts';
+import { TrustedRoots } from './trusted-roots.ts';
 
 const certificate = (pem: string) => new X509Certificate(pem);
 const endOf = (pem: string) => Date.parse(certificate(pem).validTo);

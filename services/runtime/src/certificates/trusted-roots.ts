@@ -11,7 +11,7 @@ import {
   toHex,
   type TrustedChain,
 } from '@starling/gossip/format';
-import { OpenSslCertificate, runCheck, sha256 } from './certificate.js';
+import { OpenSslCertificate, runCheck, sha256 } from './certificate.ts';
 
 /** A certificate, and then the issuer of each certificate in turn. */
 export type Path = readonly OpenSslCertificate[];

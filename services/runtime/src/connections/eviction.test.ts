@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { selectVictim } from './eviction.js';
-import { ipPrefixesOf } from './ip-prefix.js';
+import { selectVictim } from './eviction.ts';
+import { ipPrefixesOf } from './ip-prefix.ts';
 
 const from = (...hosts: string[]) =>
   hosts.map((host, age) => ({ name: `${host} #${age}`, ipPrefixes: ipPrefixesOf(host) }));

@@ -1,4 +1,4 @@
-import { groupBy } from '../basics/index.js';
+import { groupBy } from '../basics/index.ts';
 
 export interface EvictionCandidate {
   /** The networks that the remote address belongs to, widest first (`ipPrefixesOf`). */

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { BoundedMap, TokenBucket } from '@starling/gossip';
-import { ipPrefixOf } from './ip-prefix.js';
+import { ipPrefixOf } from './ip-prefix.ts';
 
 const limits = {
   /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ipPrefixesOf, ipPrefixOf } from './ip-prefix.js';
+import { ipPrefixesOf, ipPrefixOf } from './ip-prefix.ts';
 
 describe('ipPrefixOf', () => {
   it.each([

@@ -1,7 +1,7 @@
 /** Which addresses count as one source when something is limited per source. */
 import { isIP } from 'node:net';
 import { ipv6NetworkOf } from '@starling/gossip/format';
-import { canonicalIp } from '../host-port.js';
+import { canonicalIp } from '../host-port.ts';
 
 /** An IPv4 address, or the /64 of an IPv6 address: a host can use any address of its /64 (RFC 4291, 2.5.4). */
 export function ipPrefixOf(host: string): string {

@@ -1,5 +1,5 @@
 /** Files of a fixed size in memory, for tests and for the virtual fleet. Only the written parts take memory. */
-import type { BlockFile, BlockStorage } from './block-storage.js';
+import type { BlockFile, BlockStorage } from './block-storage.ts';
 
 const blockBytes = 512;
 

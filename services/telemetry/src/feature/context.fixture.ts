@@ -1,9 +1,9 @@
 /** A whole context for the test of one feature. A test names only the parts that matter to it. */
 import { createLog, readTable, type ValidSettingValues } from '@starling/runtime';
-import { MemoryHost } from '../machine/memory-host.fixture.js';
-import { MemoryDirectory } from './virtual-time.fixture.js';
-import { BlindSpots } from '../records/blind-spots.js';
-import type { FeatureContext, NoSettings, SettingTable } from './feature.js';
+import { MemoryHost } from '../machine/memory-host.fixture.ts';
+import { MemoryDirectory } from './virtual-time.fixture.ts';
+import { BlindSpots } from '../records/blind-spots.ts';
+import type { FeatureContext, NoSettings, SettingTable } from './feature.ts';
 
 type Nested = 'self' | 'machine' | 'network';
 

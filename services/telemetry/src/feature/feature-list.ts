@@ -1,8 +1,8 @@
 /** The form of a list of features, such as telemetry-features.ts. The node starts whichever list it is given. */
 import type { CheckInfo } from '@starling/contract';
-import type { LongRecap, LongSpan } from '../history/format/long-recap.js';
-import type { FeatureContext, SettingTable, Started } from './feature.js';
-import type { NodeServices } from './needs.js';
+import type { LongRecap, LongSpan } from '../history/format/long-recap.ts';
+import type { FeatureContext, SettingTable, Started } from './feature.ts';
+import type { NodeServices } from './needs.ts';
 
 /** A feature with any settings, needs and offers. */
 export interface ListedFeature {

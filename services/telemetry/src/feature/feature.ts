@@ -7,13 +7,13 @@ import type { EngineEvent, MetricDefinition, NodeId, Now, Random } from '@starli
 import type { BundleReference } from '@starling/gossip/format';
 import type { Log, Scheduler, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Certificates } from '@starling/runtime/certificates';
-import type { Recap } from '../history/format/recap.js';
-import type { Publish, RecordKind } from '../records/record-kind.js';
-import type { MeasurementGaps, RecordedValue, SeriesReading } from '../series/series.js';
-import type { Machine } from '../machine/machine.js';
-import type { State, StateDeclaration } from './state.js';
-import type { NamedFacts } from '../records/conditions.js';
-import type { BlindSpots } from '../records/blind-spots.js';
+import type { Recap } from '../history/format/recap.ts';
+import type { Publish, RecordKind } from '../records/record-kind.ts';
+import type { MeasurementGaps, RecordedValue, SeriesReading } from '../series/series.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { State, StateDeclaration } from './state.ts';
+import type { NamedFacts } from '../records/conditions.ts';
+import type { BlindSpots } from '../records/blind-spots.ts';
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 

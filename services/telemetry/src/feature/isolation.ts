@@ -1,6 +1,6 @@
 /** Keeps an error in one feature from ending the node or hiding the results of the others. */
-import type { FeatureContext, RunningFeature } from './feature.js';
-import type { Needs } from './needs.js';
+import type { FeatureContext, RunningFeature } from './feature.ts';
+import type { Needs } from './needs.ts';
 import type { Now } from '@starling/gossip';
 import { type Log, openState, type State, TaskGroup } from '@starling/runtime';
 

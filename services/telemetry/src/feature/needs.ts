@@ -6,11 +6,11 @@ import type { HistorySeries } from '@starling/contract';
 import type { NodeId, QuestionId, RevokedIds } from '@starling/gossip';
 import type { StoredFile, StoredFileOptions } from '@starling/runtime';
 import type { Registry } from '@starling/http';
-import type { BlindSpots } from '../records/blind-spots.js';
-import type { BlockStorage } from './block-storage.js';
-import type { FeatureContext } from './feature.js';
-import type { SeedList } from '../members/seeds/record.js';
-import type { Heir, StateDeclaration } from './state.js';
+import type { BlindSpots } from '../records/blind-spots.ts';
+import type { BlockStorage } from './block-storage.ts';
+import type { FeatureContext } from './feature.ts';
+import type { SeedList } from '../members/seeds/record.ts';
+import type { Heir, StateDeclaration } from './state.ts';
 
 type Available = FeatureContext & NodeServices & ListServices;
 

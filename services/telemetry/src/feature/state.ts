@@ -1,6 +1,6 @@
 /** What features need beyond the stored state of the runtime: the handover of a state, and records inside a file. */
 import { fromHex } from '@starling/gossip/format';
-import type { RecordKind } from '../records/record-kind.js';
+import type { RecordKind } from '../records/record-kind.ts';
 
 // The web UI reaches this file, so it must not load the whole runtime.
 export * from '@starling/runtime/state';

@@ -2,10 +2,10 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Now } from '@starling/gossip';
 import { type StoredFile, TimerScheduler } from '@starling/runtime';
-import { checkpointIntervalMs } from '../saving/checkpoints.js';
-import type { FeatureContext } from './feature.js';
-import type { Needs, NodeServices } from './needs.js';
-import { openState, type State } from './state.js';
+import { checkpointIntervalMs } from '../saving/checkpoints.ts';
+import type { FeatureContext } from './feature.ts';
+import type { Needs, NodeServices } from './needs.ts';
+import { openState, type State } from './state.ts';
 
 export class VirtualTime {
   monotonicMs = 0;

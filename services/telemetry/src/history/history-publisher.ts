@@ -2,10 +2,10 @@
  * Decides when a node publishes a full snapshot of its 24-hour history (a "recap"), and when only the values since that
  * snapshot (an "increment"). See PROTOCOL 4.11.
  */
-import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from './increment.js';
-import { recapDetailKind, recapDetailOf } from './format/recap-detail.js';
-import { encodeRecap, type Recap, recapKind, recapSteps } from './format/recap.js';
-import type { FeatureContext } from '../feature/feature.js';
+import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from './increment.ts';
+import { recapDetailKind, recapDetailOf } from './format/recap-detail.ts';
+import { encodeRecap, type Recap, recapKind, recapSteps } from './format/recap.ts';
+import type { FeatureContext } from '../feature/feature.ts';
 
 /** The history traffic budget in bytes per second: for one node, and for all nodes together. */
 const budget = { node: 14.5, network: 5_600 } as const;

@@ -12,9 +12,9 @@ import {
   type IncrementBase,
   incrementKind,
   makeIncrement,
-} from './increment.js';
-import { recapDetailKind, recapDetailOf, withDetail } from './format/recap-detail.js';
-import { decodeRecap, encodeRecap, type Incident, type Recap } from './format/recap.js';
+} from './increment.ts';
+import { recapDetailKind, recapDetailOf, withDetail } from './format/recap-detail.ts';
+import { decodeRecap, encodeRecap, type Incident, type Recap } from './format/recap.ts';
 
 /**
  * The time between two writes of each history file, in units of 30 seconds. `whole` is the file with the full history,

@@ -1,12 +1,12 @@
 /** Runs the history of a node in virtual time, with files in memory. */
 import type { MetricDefinition } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
-import type { Reading } from '../feature/feature.js';
-import { SeriesRecorder } from '../series/series-recorder.js';
-import { type History, type HistoryOptions, openHistory } from './history.js';
-import { continueRecap, incrementKind } from './increment.js';
-import { decodeRecap, type Recap, recapKind } from './format/recap.js';
-import { publishingTo } from '../records/record-publisher.fixture.js';
+import type { Reading } from '../feature/feature.ts';
+import { SeriesRecorder } from '../series/series-recorder.ts';
+import { type History, type HistoryOptions, openHistory } from './history.ts';
+import { continueRecap, incrementKind } from './increment.ts';
+import { decodeRecap, type Recap, recapKind } from './format/recap.ts';
+import { publishingTo } from '../records/record-publisher.fixture.ts';
 
 export const startMs = Date.UTC(2026, 11, 22);
 

@@ -1,15 +1,15 @@
 /** Records and publishes the history of this machine, and saves the history for the next start. */
 import { mainMetrics } from '@starling/contract';
 import { limits, type NodeId, type Now } from '@starling/gossip';
-import { type Recap, type RecapSeries, recapSteps, type RecapValues } from './format/recap.js';
-import { ClockSteps } from '../machine/clock-steps.js';
-import type { Condition } from '../records/conditions.js';
-import type { MeasuredValue } from '../series/series.js';
-import { type HistoryFiles, HistoryStore } from './history-store.js';
-import { HistoryPublisher, type PublisherInput, type PublisherOptions } from './history-publisher.js';
-import { MachineLog } from './machine-log.js';
-import { Recorder } from './recorder.js';
-import { chooseSeries, fullestFileSystems } from './series-choice.js';
+import { type Recap, type RecapSeries, recapSteps, type RecapValues } from './format/recap.ts';
+import { ClockSteps } from '../machine/clock-steps.ts';
+import type { Condition } from '../records/conditions.ts';
+import type { MeasuredValue } from '../series/series.ts';
+import { type HistoryFiles, HistoryStore } from './history-store.ts';
+import { HistoryPublisher, type PublisherInput, type PublisherOptions } from './history-publisher.ts';
+import { MachineLog } from './machine-log.ts';
+import { Recorder } from './recorder.ts';
+import { chooseSeries, fullestFileSystems } from './series-choice.ts';
 
 export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phase'> {
   readonly files: HistoryFiles;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { baseOf, continueRecap, incrementKind, makeIncrement } from './increment.js';
-import type { Recap } from './format/recap.js';
+import { baseOf, continueRecap, incrementKind, makeIncrement } from './increment.ts';
+import type { Recap } from './format/recap.ts';
 
 const recapOf = (endMs: number, hour: (number | undefined)[], day: number[] = [], dayMaxima = day): Recap => ({
   ...{ endMs, lag: 0 },

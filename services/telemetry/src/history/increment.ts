@@ -4,8 +4,8 @@
  */
 import { maxTimeMs } from '@starling/contract';
 import { limits, Reader, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '../records/record-kind.js';
-import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './format/recap-detail.js';
+import type { RecordKind } from '../records/record-kind.ts';
+import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './format/recap-detail.ts';
 import {
   maxOwnSteps,
   type Recap,
@@ -13,7 +13,7 @@ import {
   recapSteps,
   type RecapValues,
   roundKeepingSign,
-} from './format/recap.js';
+} from './format/recap.ts';
 
 /** The new values of one series in an incremental history update. To save space, the values may be downsampled. */
 export type IncrementSeries = Omit<RecapSeries, 'metric'>;

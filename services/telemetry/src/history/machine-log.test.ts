@@ -1,7 +1,7 @@
-import type { Condition } from '../records/conditions.js';
+import type { Condition } from '../records/conditions.ts';
 import { expect, it } from 'vitest';
-import { maxIncidents } from './format/recap.js';
-import { MachineLog } from './machine-log.js';
+import { maxIncidents } from './format/recap.ts';
+import { MachineLog } from './machine-log.ts';
 
 const minuteMs = 60_000;
 const condition = (id: string, changes: Partial<Condition> = {}): Condition => ({

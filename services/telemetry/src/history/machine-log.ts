@@ -1,6 +1,6 @@
 /** Records the last week of this machine's conditions, and of the periods in which its node did not run. */
-import { type Incident, maxIncidents } from './format/recap.js';
-import type { Condition } from '../records/conditions.js';
+import { type Incident, maxIncidents } from './format/recap.ts';
+import type { Condition } from '../records/conditions.ts';
 
 const maxAgeMs = 7 * 86_400_000;
 /** A condition that fires again within this time continues its previous incident. */

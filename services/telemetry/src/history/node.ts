@@ -10,10 +10,10 @@
  *
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
-import { conditionsKind } from '../records/conditions.js';
-import type { Feature, NoSettings } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import { type HistoryOptions, openHistory } from './history.js';
+import { conditionsKind } from '../records/conditions.ts';
+import type { Feature, NoSettings } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import { type HistoryOptions, openHistory } from './history.ts';
 
 export const historyFile = { name: 'history', maxBytes: 32_768, content: 'history of this machine' } as const;
 export const recentHistoryFile = {

@@ -1,8 +1,8 @@
-import { decodeRecap, encodeRecap } from './format/recap.js';
+import { decodeRecap, encodeRecap } from './format/recap.ts';
 import { expect, it } from 'vitest';
-import { counter, gauge } from '../measuring/reading.js';
-import { SeriesRecorder } from '../series/series-recorder.js';
-import { Recorder } from './recorder.js';
+import { counter, gauge } from '../measuring/reading.ts';
+import { SeriesRecorder } from '../series/series-recorder.ts';
+import { Recorder } from './recorder.ts';
 
 const cpu = gauge('cpu', '1', -3);
 const io = counter('io', 'By', 0);

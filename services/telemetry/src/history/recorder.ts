@@ -7,8 +7,8 @@ import {
   type RecapPredecessor,
   type RecapSeries,
   recapSteps,
-} from './format/recap.js';
-import type { MeasuredValue } from '../series/series.js';
+} from './format/recap.ts';
+import type { MeasuredValue } from '../series/series.ts';
 
 /** Accumulates the measurements of one 30-second or 5-minute interval. */
 interface Interval {

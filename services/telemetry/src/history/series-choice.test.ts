@@ -1,11 +1,11 @@
 import { mainMetrics } from '@starling/contract';
 import { limits, metricId } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { maxConditions } from '../records/conditions.js';
-import { maxNodesForAllSeries } from './history-publisher.js';
-import { gaugeNamed as gauge, VirtualNode } from './history.fixture.js';
-import { encodeRecap, maxIncidents, recapSteps } from './format/recap.js';
-import { chooseSeries } from './series-choice.js';
+import { maxConditions } from '../records/conditions.ts';
+import { maxNodesForAllSeries } from './history-publisher.ts';
+import { gaugeNamed as gauge, VirtualNode } from './history.fixture.ts';
+import { encodeRecap, maxIncidents, recapSteps } from './format/recap.ts';
+import { chooseSeries } from './series-choice.ts';
 
 const cpu = gauge('system.cpu.utilization');
 const load = gauge('system.cpu.load_average.1m');

@@ -4,8 +4,8 @@
  */
 import { mainMetrics } from '@starling/contract';
 import { limits, metricId } from '@starling/gossip';
-import type { SeriesReading } from '../series/series.js';
-import { maxMetricBytes, maxSeriesBytes, seriesBytes } from './format/recap.js';
+import type { SeriesReading } from '../series/series.ts';
+import { maxMetricBytes, maxSeriesBytes, seriesBytes } from './format/recap.ts';
 
 /**
  * The machine's main metrics, which are chosen first for the 24-hour history. Starling's own CPU and memory usage is

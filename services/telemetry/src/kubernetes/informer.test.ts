@@ -2,11 +2,11 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1Pod } from '@kubernetes/client-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createTestAuthority } from '../../../../test/support/authority.js';
-import { eventually } from '../../../../test/support/eventually.js';
-import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { createTestAuthority } from '../../../../test/support/authority.ts';
+import { eventually } from '../../../../test/support/eventually.ts';
+import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { backoffMs, Informer, type InformerLimits } from './informer.js';
+import { backoffMs, Informer, type InformerLimits } from './informer.ts';
 
 const path = '/api/v1/namespaces/demo/pods';
 let api: FakeKubernetesApi;

@@ -13,7 +13,7 @@ import {
 import type { Random } from '@starling/gossip';
 import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
 import { type KubernetesClient, toApiServerError } from '@starling/network/kubernetes/client';
-import { requestPage, requestWatch } from './watch-request.js';
+import { requestPage, requestWatch } from './watch-request.ts';
 
 export interface InformerOptions<Source extends KubernetesObject, T> {
   readonly client: KubernetesClient;

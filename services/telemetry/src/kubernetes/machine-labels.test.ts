@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { openClient } from '@starling/network/kubernetes/client';
-import { readMachineLabels, readMachineLabelsPatiently } from './machine-labels.js';
+import { readMachineLabels, readMachineLabelsPatiently } from './machine-labels.ts';
 
 it('reads zone and pool of a machine, whichever provider runs the cluster', async () => {
   const api = await FakeKubernetesApi.start();

@@ -1,7 +1,7 @@
 /** Where a machine of a Kubernetes cluster belongs, from the labels of its Node object. */
 import type { Random } from '@starling/gossip';
 import { type KubernetesClient, throwApiServerError, toApiServerError } from '@starling/network/kubernetes/client';
-import { backoffMs } from './informer.js';
+import { backoffMs } from './informer.ts';
 
 /** The label that a node publishes, and the labels of Kubernetes and its providers that have the value. */
 const sources: Readonly<Record<string, readonly string[]>> = {

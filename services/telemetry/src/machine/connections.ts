@@ -1,6 +1,6 @@
 /** Reads all TCP sockets of the machine's network namespace from /proc/net (proc_net(5)), which needs no privilege. */
 import { canonicalIp } from '@starling/runtime';
-import type { Machine } from './machine.js';
+import type { Machine } from './machine.ts';
 
 /** The states of include/net/tcp_states.h that Starling tells apart. */
 export const tcpStates = { established: 1, synSent: 2, closeWait: 8, listen: 10 } as const;

@@ -4,7 +4,7 @@
  * the last known state holds.
  */
 import type { Task } from '@starling/runtime';
-import { type ContainerRun, isServiceRun, newRun, runAfter, runAsListed } from './container-runs.js';
+import { type ContainerRun, isServiceRun, newRun, runAfter, runAsListed } from './container-runs.ts';
 import {
   type EngineEvent,
   enginePaths,
@@ -12,10 +12,10 @@ import {
   parseContainers,
   parseEvent,
   parseLog,
-} from './engine-api.js';
-import { type EventGap, exposedToShutdown, hasEngineRestarted } from './engine-restart.js';
-import { reasonOf } from './errors.js';
-import type { Files } from './files.js';
+} from './engine-api.ts';
+import { type EventGap, exposedToShutdown, hasEngineRestarted } from './engine-restart.ts';
+import { reasonOf } from './errors.ts';
+import type { Files } from './files.ts';
 
 const listIntervalMs = 60_000;
 /** A deployment causes many events at once, and they cause one request for the list. */

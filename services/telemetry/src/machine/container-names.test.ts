@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { MemoryHost } from './memory-host.fixture.js';
+import { MemoryHost } from './memory-host.fixture.ts';
 
 function recordedHost(): MemoryHost {
   const host = new MemoryHost();

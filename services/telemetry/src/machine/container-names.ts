@@ -2,8 +2,8 @@
  * Names containers without privileges. Only root may ask a container runtime, but everybody can read the command lines of
  * the helpers: Podman's `conmon` has its container's name, and `docker-proxy` has a port and its container's address.
  */
-import type { Files } from './files.js';
-import { isContainerUnit, publicUnitName } from './unit-names.js';
+import type { Files } from './files.ts';
+import { isContainerUnit, publicUnitName } from './unit-names.ts';
 
 /** The fields of a workload (workloads.ts) by which a container is recognized. */
 type Workload = Readonly<Record<'name' | 'path' | 'pathName' | 'directory', string>>;

@@ -1,6 +1,6 @@
 /** Follows the latest run of a container through the events of its engine. */
-import { type ContainerEnd, endingOfContainer } from './endings.js';
-import type { EngineEvent, ListedContainer } from './engine-api.js';
+import { type ContainerEnd, endingOfContainer } from './endings.ts';
+import type { EngineEvent, ListedContainer } from './engine-api.ts';
 
 /** Times are Unix times. */
 export interface ContainerRun extends ContainerEnd {

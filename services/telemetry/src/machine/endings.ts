@@ -2,7 +2,7 @@
  * Decides whether a service ended on request or by itself. Every rule that needs this answer reads it from here, or from
  * the fact `ended` of a finding. The sources for units are org.freedesktop.systemd1(5) and systemd.service(5).
  */
-import type { UnitProperties } from './systemd.js';
+import type { UnitProperties } from './systemd.ts';
 
 /** The index of a value is its number on the wire. */
 export const endings = ['on-request', 'by-itself'] as const;

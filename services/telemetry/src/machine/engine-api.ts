@@ -2,9 +2,9 @@
  * The three requests that a node sends to the Docker Engine API, and the parts of their answers that it keeps. Podman answers
  * them too. The node never inspects a container, because that answer has the container's environment.
  */
-import { type MetricsLabels, metricsLabelsOf } from './metrics-labels.js';
-import { type ContainerNetworks, type NetworkSettings, networksOf } from './container-networks.js';
-import { containerUnitOf } from './unit-names.js';
+import { type MetricsLabels, metricsLabelsOf } from './metrics-labels.ts';
+import { type ContainerNetworks, type NetworkSettings, networksOf } from './container-networks.ts';
+import { containerUnitOf } from './unit-names.ts';
 
 export interface ListedContainer extends ContainerNetworks {
   readonly id: string;

@@ -3,9 +3,9 @@
  * the same events as a person does, and no request of the node returns the engine's start time. But a restarted engine has
  * forgotten its events, and none of its containers has run for long.
  */
-import type { ContainerRun } from './container-runs.js';
-import { endingOfContainer } from './endings.js';
-import type { EngineEvent, ListedContainer } from './engine-api.js';
+import type { ContainerRun } from './container-runs.ts';
+import { endingOfContainer } from './endings.ts';
+import type { EngineEvent, ListedContainer } from './engine-api.ts';
 
 /** A time in which the node got no events, because the stream had ended or the node did not run. */
 export interface EventGap {

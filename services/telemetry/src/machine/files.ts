@@ -9,8 +9,8 @@
  */
 import type { Now } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import { isAbsence, orUnknown, ReadError, reasonOf, Unmeasurable } from './errors.js';
-import type { FileStatus, Host, ReadOptions } from './host.js';
+import { isAbsence, orUnknown, ReadError, reasonOf, Unmeasurable } from './errors.ts';
+import type { FileStatus, Host, ReadOptions } from './host.ts';
 
 /** The data of a source, or the reason why there is none, in words for people: "ss is not installed". */
 export type Result<Value> = { readonly ok: true; readonly value: Value } | Unknown;

@@ -4,9 +4,9 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { VirtualTime } from '../feature/virtual-time.fixture.js';
-import { type Machine, openMachine } from './machine.js';
-import { openSystemHost } from './system-host.js';
+import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { type Machine, openMachine } from './machine.ts';
+import { openSystemHost } from './system-host.ts';
 
 export interface GroupValues {
   readonly cpuSeconds?: number;

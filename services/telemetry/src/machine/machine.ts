@@ -9,17 +9,17 @@
  * moment, so all features share one scan. A part is read when the first feature asks for that part. A part that cannot be
  * read is null ("unknown"), and the next scan reads it again.
  */
-import { ContainerEngine } from './container-engine.js';
-import { type DataMounts, readDataMounts } from './data-mounts.js';
-import { ifUnread } from './errors.js';
-import { type Files, type MachineOptions, openFiles } from './files.js';
-import { NetworkNamespaces } from './network-namespaces.js';
-import { type Port, PortScanner } from './ports.js';
-import { ReadResults } from './read-results.js';
-import { SharedSockets } from './shared-sockets.js';
-import { maxUnitsPerRequest, Systemd, type Units } from './systemd.js';
-import { UnixSockets } from './unix-sockets.js';
-import { manyWorkloads, type Workload, WorkloadScanner } from './workloads.js';
+import { ContainerEngine } from './container-engine.ts';
+import { type DataMounts, readDataMounts } from './data-mounts.ts';
+import { ifUnread } from './errors.ts';
+import { type Files, type MachineOptions, openFiles } from './files.ts';
+import { NetworkNamespaces } from './network-namespaces.ts';
+import { type Port, PortScanner } from './ports.ts';
+import { ReadResults } from './read-results.ts';
+import { SharedSockets } from './shared-sockets.ts';
+import { maxUnitsPerRequest, Systemd, type Units } from './systemd.ts';
+import { UnixSockets } from './unix-sockets.ts';
+import { manyWorkloads, type Workload, WorkloadScanner } from './workloads.ts';
 
 export const scanIntervalMs = 30_000;
 /**

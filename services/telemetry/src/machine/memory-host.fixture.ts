@@ -1,8 +1,8 @@
 /** A made-up machine in memory, for the tests of one feature. Directories exist as long as they have an entry. */
 import type { NetworkInterfaceInfo } from 'node:os';
-import { VirtualTime } from '../feature/virtual-time.fixture.js';
-import type { FileStatus, Host, OpenFile, ReadOptions, SpaceAnswer, SystemInfo } from './host.js';
-import { type Machine, openMachine } from './machine.js';
+import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import type { FileStatus, Host, OpenFile, ReadOptions, SpaceAnswer, SystemInfo } from './host.ts';
+import { type Machine, openMachine } from './machine.ts';
 
 /** The error has no stack trace, which would take most of the time of a long test. */
 export function systemError(code: string): Error {

@@ -1,5 +1,5 @@
 /** Parses the mounts of a machine (proc_pid_mountinfo(5)) and its /etc/fstab. */
-import type { ByteString, Host } from './host.js';
+import type { ByteString, Host } from './host.ts';
 
 export interface Mount {
   /** The device number of the file system, as `major:minor`. */

@@ -2,11 +2,11 @@
  * Finds the network namespaces of the machine's containers and pods. The sockets of each namespace are in `/proc/PID/net`
  * of any of its processes, which everybody can read. Only the name of the owner differs: a container or a workload.
  */
-import { isCronJobPod, workloadOfPod } from './pod-names.js';
-import { processesIn } from './container-names.js';
-import type { Files } from './files.js';
-import { isContainerUnit } from './unit-names.js';
-import { type Workload, workloadInPath } from './workloads.js';
+import { isCronJobPod, workloadOfPod } from './pod-names.ts';
+import { processesIn } from './container-names.ts';
+import type { Files } from './files.ts';
+import { isContainerUnit } from './unit-names.ts';
+import { type Workload, workloadInPath } from './workloads.ts';
 
 export interface Namespace {
   /** The name that outlasts the namespace, such as a workload or a Compose service. */

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { AddressBook } from '@starling/monitor/traffic/dependencies/addresses';
-import { VirtualTime } from '../feature/virtual-time.fixture.js';
-import { readTcpSockets } from './connections.js';
-import type { Host } from './host.js';
-import { openMachine } from './machine.js';
-import { withOwnAddress } from './own-address.js';
-import { readListeners } from './sockets.js';
+import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { readTcpSockets } from './connections.ts';
+import type { Host } from './host.ts';
+import { openMachine } from './machine.ts';
+import { withOwnAddress } from './own-address.ts';
+import { readListeners } from './sockets.ts';
 
 const line = (local: string, remote: string, state: string): string =>
   `   0: ${local} ${remote} ${state} 00000000:00000000 00:00000000 00000000    33        0 17 1\n`;

@@ -2,7 +2,7 @@
  * Lets several nodes share one machine, as in the local demo cluster. Each node has its own address in 127.0.0.0/8, and sees
  * only the TCP sockets at that address. So a port belongs to one node, and a connection between two addresses is a dependency.
  */
-import type { Host } from './host.js';
+import type { Host } from './host.ts';
 
 /** 127.0.0.1 as /proc/net prints it. All nodes connect from this address, so its connections belong to no node. */
 const sharedAddress = '0100007F';

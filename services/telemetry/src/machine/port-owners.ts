@@ -3,14 +3,14 @@
  * everybody, but its program only to root and to the socket's owner. The socket's user id is always known.
  */
 import { withProgramFirst } from '@starling/contract';
-import { PublishedPorts } from './container-names.js';
-import type { ListedContainer } from './engine-api.js';
-import type { Files } from './files.js';
-import { loginUids, serviceGroupsByUser } from './service-users.js';
-import type { Listener } from './sockets.js';
-import type { Systemd } from './systemd.js';
-import { isContainerUnit, publicUnitName, serviceNameOf } from './unit-names.js';
-import type { Workload } from './workloads.js';
+import { PublishedPorts } from './container-names.ts';
+import type { ListedContainer } from './engine-api.ts';
+import type { Files } from './files.ts';
+import { loginUids, serviceGroupsByUser } from './service-users.ts';
+import type { Listener } from './sockets.ts';
+import type { Systemd } from './systemd.ts';
+import { isContainerUnit, publicUnitName, serviceNameOf } from './unit-names.ts';
+import type { Workload } from './workloads.ts';
 
 export interface PortOwner {
   readonly traits: {

@@ -1,11 +1,11 @@
 /** Lists the ports at which services listen, with their owners. */
-import type { ContainerEngine } from './container-engine.js';
-import type { ListedContainer } from './engine-api.js';
-import type { Files } from './files.js';
-import { findOwners, type PortOwner } from './port-owners.js';
-import { type Listener, readListeners } from './sockets.js';
-import type { Systemd } from './systemd.js';
-import type { Workload } from './workloads.js';
+import type { ContainerEngine } from './container-engine.ts';
+import type { ListedContainer } from './engine-api.ts';
+import type { Files } from './files.ts';
+import { findOwners, type PortOwner } from './port-owners.ts';
+import { type Listener, readListeners } from './sockets.ts';
+import type { Systemd } from './systemd.ts';
+import type { Workload } from './workloads.ts';
 
 export interface Port extends Listener {
   /** Null for a port that is not meant to last, such as a tunnel or a port of this node. */

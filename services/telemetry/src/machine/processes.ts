@@ -1,5 +1,5 @@
 /** Reads from the control group of a unit whether its processes run. */
-import type { Files } from './files.js';
+import type { Files } from './files.ts';
 
 const maxProcesses = 16;
 const maxGroups = 8;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost, systemError } from './memory-host.fixture.js';
+import { MemoryHost, systemError } from './memory-host.fixture.ts';
 
 function openWithResults(host: MemoryHost) {
   const machine = host.open();

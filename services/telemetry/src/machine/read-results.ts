@@ -3,8 +3,8 @@
  * health. So each reader also reports here, and the feature `expectations` makes blind spots of the reports.
  */
 import type { GapReasonName } from '@starling/contract';
-import { withoutAddresses } from './masked-addresses.js';
-import { ReadError } from './errors.js';
+import { withoutAddresses } from './masked-addresses.ts';
+import { ReadError } from './errors.ts';
 
 /** @param reason null if `what` has been read whole */
 type Listener = (what: string, reason: string | null, name: GapReasonName) => void;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from './memory-host.fixture.js';
-import { serviceGroupsByUser } from './service-users.js';
+import { MemoryHost } from './memory-host.fixture.ts';
+import { serviceGroupsByUser } from './service-users.ts';
 
 it('a user stands for a service only if it is a system user that no other service has', () => {
   const usersByService = { redis: [103], nginx: [0, 33], 'php-fpm': [0, 33], haproxy: [0, 105], gunicorn: [1_000] };

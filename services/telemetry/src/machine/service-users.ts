@@ -2,9 +2,9 @@
  * Attributes sockets to services on a host without `ss`. /proc/net shows only the user of a socket, but most packages give
  * their service a user of its own: a socket of the user `redis` belongs to the only service that runs as `redis`.
  */
-import type { Files } from './files.js';
-import { processesIn } from './processes.js';
-import type { Workload } from './workloads.js';
+import type { Files } from './files.ts';
+import { processesIn } from './processes.ts';
+import type { Workload } from './workloads.ts';
 
 /** The default range of user ids for login accounts, from login.defs(5). */
 export const loginUids = { first: 1_000, last: 60_000 } as const;

@@ -1,6 +1,6 @@
 /** The settings that decide what a node publishes about its machine. Several features read each setting. */
 import { readBoolean, readDuration, readOneOf, setting } from '@starling/runtime';
-import type { Files } from './files.js';
+import type { Files } from './files.ts';
 
 export const consumerSettings = {
   consumers: setting(

@@ -4,11 +4,11 @@
  * The kernel lists both ends of a connection in the namespace of the client.
  */
 import { groupBy } from '@starling/contract';
-import { ifUnread } from './errors.js';
-import { type Files, known, type Result, unknown, unknownIfUnread } from './files.js';
-import { type Mount, parseMounts } from './mount-table.js';
-import { hasSeparateNetwork, type Namespace, type NetworkNamespaces } from './network-namespaces.js';
-import { connectionsOf, parseUnixSockets, type UnixListener } from './unix-sockets.js';
+import { ifUnread } from './errors.ts';
+import { type Files, known, type Result, unknown, unknownIfUnread } from './files.ts';
+import { type Mount, parseMounts } from './mount-table.ts';
+import { hasSeparateNetwork, type Namespace, type NetworkNamespaces } from './network-namespaces.ts';
+import { connectionsOf, parseUnixSockets, type UnixListener } from './unix-sockets.ts';
 
 export interface SharedSocket {
   /** The path in the server's container. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { parseMounts } from './mount-table.js';
-import { typesOfSafeMounts } from './statfs.js';
+import { parseMounts } from './mount-table.ts';
+import { typesOfSafeMounts } from './statfs.ts';
 
 it('a mount is asked without a child process only if nothing on its path can hang', () => {
   const table = [

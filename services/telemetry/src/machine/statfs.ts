@@ -7,9 +7,9 @@ import { spawn } from 'node:child_process';
 import { readFileSync, type StatsFs, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { NoAnswerError, reasonOf, Unmeasurable } from './errors.js';
-import type { ByteString, SpaceAnswer } from './host.js';
-import { type Mount, parseMounts } from './mount-table.js';
+import { NoAnswerError, reasonOf, Unmeasurable } from './errors.ts';
+import type { ByteString, SpaceAnswer } from './host.ts';
+import { type Mount, parseMounts } from './mount-table.ts';
 
 const typesAnsweringFromMemory =
   /^(?:ext[234]|xfs|btrfs|f2fs|vfat|squashfs|erofs|overlay|tmpfs|devtmpfs|ramfs|rootfs)$/;

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { isLinux, linuxSkipReason } from '../../../../test/support/linux-only.js';
-import { openSystemHost } from './system-host.js';
+import { isLinux, linuxSkipReason } from '../../../../test/support/linux-only.ts';
+import { openSystemHost } from './system-host.ts';
 
 it.runIf(isLinux)(`a file below a trusted folder is opened only without a link${linuxSkipReason}`, async () => {
   const root = mkdtempSync(join(tmpdir(), 'starling-links-'));

@@ -9,9 +9,9 @@ import { join, relative } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { BoundedMap } from '@starling/gossip';
 import { loadTextFile } from '@starling/runtime';
-import { NoAnswerError } from './errors.js';
-import type { Host, PathStatus, ReadOptions } from './host.js';
-import { askMounts, programEnvironment } from './statfs.js';
+import { NoAnswerError } from './errors.ts';
+import type { Host, PathStatus, ReadOptions } from './host.ts';
+import { askMounts, programEnvironment } from './statfs.ts';
 
 /** Without O_NONBLOCK, opening a named pipe would wait for a writer. */
 const withoutWaiting = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK;

@@ -1,6 +1,6 @@
 /** Asks systemd about its units. `systemctl` needs no privileges for that. */
-import { isAbsence, NoAnswerError, orUnknown, reasonOf } from './errors.js';
-import type { Files } from './files.js';
+import { isAbsence, NoAnswerError, orUnknown, reasonOf } from './errors.ts';
+import type { Files } from './files.ts';
 
 const properties = [
   'Id',

@@ -1,6 +1,6 @@
 /** Tells from its name what a systemd unit is for, and removes addresses from the name. */
 import { decodeContainer, decodeUnit, withProgramFirst } from '@starling/contract';
-import { withoutAddresses } from './masked-addresses.js';
+import { withoutAddresses } from './masked-addresses.ts';
 
 /**
  * - `command`: one command under `systemd-run`, a health check of Podman, or a scope such as a login session.

@@ -1,10 +1,10 @@
 /** The properties were recorded from systemd 252 on Debian 12. Each unit's name says how the unit ended. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { endingOfUnit } from './endings.js';
-import { MemoryHost } from './memory-host.fixture.js';
-import { publicUnitName, purposeOf } from './unit-names.js';
-import { describeResult } from './unit-results.js';
+import { endingOfUnit } from './endings.ts';
+import { MemoryHost } from './memory-host.fixture.ts';
+import { publicUnitName, purposeOf } from './unit-names.ts';
+import { describeResult } from './unit-results.ts';
 
 const host = new MemoryHost();
 host.statuses.set('/run/systemd/system', {});

@@ -1,6 +1,6 @@
 /** Derives from systemd's properties why a unit has ended (org.freedesktop.systemd1(5), systemd.service(5)). */
 import { formatMetric } from '@starling/contract';
-import type { UnitProperties } from './systemd.js';
+import type { UnitProperties } from './systemd.ts';
 
 /** The value of `ExecMainCode` for a process that exited by itself. For other values, `ExecMainStatus` is a signal. */
 const exitedCode = '1';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from './memory-host.fixture.js';
+import { MemoryHost } from './memory-host.fixture.ts';
 
 const usersByService = {
   nginx: [0, 33],

@@ -4,11 +4,11 @@
  * owner of the socket's file, and the client stays unknown.
  */
 import { groupBy } from '@starling/contract';
-import { ifUnread } from './errors.js';
-import { type Files, known, type Result, unknown, unknownIfUnread } from './files.js';
-import { processesIn, usersOf } from './processes.js';
-import { serviceNameOf } from './unit-names.js';
-import type { Workload } from './workloads.js';
+import { ifUnread } from './errors.ts';
+import { type Files, known, type Result, unknown, unknownIfUnread } from './files.ts';
+import { processesIn, usersOf } from './processes.ts';
+import { serviceNameOf } from './unit-names.ts';
+import type { Workload } from './workloads.ts';
 
 export interface UnixListener {
   readonly path: string;

@@ -1,10 +1,10 @@
 /** Finds the control groups that stand for a pod, a container or a systemd service, and names them. */
 import { decodeContainer } from '@starling/contract';
-import type { ContainerEngine } from './container-engine.js';
-import { nameContainer } from './container-names.js';
-import { orUnknown } from './errors.js';
-import type { Files } from './files.js';
-import { publicUnitName } from './unit-names.js';
+import type { ContainerEngine } from './container-engine.ts';
+import { nameContainer } from './container-names.ts';
+import { orUnknown } from './errors.ts';
+import type { Files } from './files.ts';
+import { publicUnitName } from './unit-names.ts';
 
 interface Identity {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** Usage and limits of the control group of this process: version 2, version 1, or both mounted together. */
-import { parseField, parseNumber, type ReadText, scale, words } from '../machine/proc.js';
+import { parseField, parseNumber, type ReadText, scale, words } from '../machine/proc.ts';
 
 /** The limits of the group, and functions that read its usage. Most groups have no limit, and their usage is not needed. */
 export interface CgroupUsage {

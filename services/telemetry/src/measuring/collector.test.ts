@@ -1,11 +1,11 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Unmeasurable } from '../machine/errors.js';
-import type { Collected, Collector } from './collector.js';
-import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.js';
-import { gauge } from './reading.js';
-import { collectors, openTelemetry, readCollectorNames, type Telemetry, type TelemetryOptions } from './telemetry.js';
+import { Unmeasurable } from '../machine/errors.ts';
+import type { Collected, Collector } from './collector.ts';
+import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.ts';
+import { gauge } from './reading.ts';
+import { collectors, openTelemetry, readCollectorNames, type Telemetry, type TelemetryOptions } from './telemetry.ts';
 
 let machine: Machine;
 beforeEach(() => void (machine = new Machine()));

@@ -3,12 +3,12 @@
  *
  * A collector may throw: `Unmeasurable` lists the collector as not measured, and any other error is a condition.
  */
-import type { AskMounts } from '../machine/host.js';
-import type { Machine } from '../machine/machine.js';
-import type { CgroupUsage } from './cgroup.js';
-import type { Measurement } from './reading.js';
-import { sourceId } from './source-states.js';
-import { type Outcome, outcomeOfError, Poller, type SourceReport, type TimeLimits } from './source.js';
+import type { AskMounts } from '../machine/host.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { CgroupUsage } from './cgroup.ts';
+import type { Measurement } from './reading.ts';
+import { sourceId } from './source-states.ts';
+import { type Outcome, outcomeOfError, Poller, type SourceReport, type TimeLimits } from './source.ts';
 
 /** One measurement for each metric that this machine has, and a report for each part that can fail alone, such as a mount. */
 export type Collected = readonly (Measurement | SourceReport)[];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Total } from './counters.js';
+import { Total } from './counters.ts';
 
 it('a total continues to count after one reading of 2^64', () => {
   const total = new Total();

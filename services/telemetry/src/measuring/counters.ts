@@ -1,5 +1,5 @@
 /** Adds up counters of the kernel, which may go back: after a reset, for a new device, or by a rounding error. */
-import { Increase, Total } from './increase.js';
+import { Increase, Total } from './increase.ts';
 
 export { Increase, Total };
 

@@ -1,8 +1,8 @@
 /** Adds up the counters of all disks, or of all network interfaces. */
 import type { MetricDefinition } from '@starling/gossip';
-import { Unmeasurable } from '../machine/errors.js';
-import { DeviceTotal, type sum } from './counters.js';
-import type { Measurement } from './reading.js';
+import { Unmeasurable } from '../machine/errors.ts';
+import { DeviceTotal, type sum } from './counters.ts';
+import type { Measurement } from './reading.ts';
 
 interface DeviceSource<Counts> {
   readonly read: () => ReadonlyMap<string, Counts>;

@@ -1,6 +1,6 @@
 /** Which disks and network interfaces to count. The kernel knows how they depend on one another; their names do not tell. */
 import { basename } from 'node:path';
-import type { Machine } from '../machine/machine.js';
+import type { Machine } from '../machine/machine.ts';
 
 /** Where the kernel keeps devices without a parent, and the disks that NVMe multipath adds on top of the paths to a disk. */
 const virtualDevice = /\/devices\/virtual\/(?:block|net|nvme-subsystem)\//;

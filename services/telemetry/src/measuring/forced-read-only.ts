@@ -5,8 +5,8 @@
  * asks whether the kernel has recorded an error since the file system was mounted, and whether that error stops writes.
  */
 import { basename } from 'node:path';
-import type { Machine } from '../machine/machine.js';
-import type { Mount } from '../machine/mount-table.js';
+import type { Machine } from '../machine/machine.ts';
+import type { Mount } from '../machine/mount-table.ts';
 
 interface Ext4Mount {
   /** The kernel's name of the device, such as `dm-0`. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Increase } from './increase.js';
+import { Increase } from './increase.ts';
 
 it.each([
   { totals: [1, 0, 1], increases: [0, 0, 1] },

@@ -3,15 +3,15 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { TimerScheduler } from '@starling/runtime';
-import type { Host } from '../machine/host.js';
-import { type Machine as Reader, openMachine } from '../machine/machine.js';
-import { openSystemHost } from '../machine/system-host.js';
+import type { Host } from '../machine/host.ts';
+import { type Machine as Reader, openMachine } from '../machine/machine.ts';
+import { openSystemHost } from '../machine/system-host.ts';
 import { metricId } from '@starling/gossip';
-import { startSystemTimer } from '../../../network/src/clock.js';
-import type { RankedReading } from './reading.js';
-import { selectSeries } from './selection.js';
-import { openTelemetry, type Telemetry, type TelemetryOptions } from './telemetry.js';
-import type { Reading } from '../feature/feature.js';
+import { startSystemTimer } from '../../../network/src/clock.ts';
+import type { RankedReading } from './reading.ts';
+import { selectSeries } from './selection.ts';
+import { openTelemetry, type Telemetry, type TelemetryOptions } from './telemetry.ts';
+import type { Reading } from '../feature/feature.ts';
 
 /**
  * Reads the real files below `root`, in real or mocked time. The control group of this process is read below `ownRoot`.

@@ -4,9 +4,9 @@
  */
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
-import type { AskMounts } from '../machine/host.js';
-import { parseStat } from '../machine/statfs.js';
-import { reasonOf } from '../machine/errors.js';
+import type { AskMounts } from '../machine/host.ts';
+import { parseStat } from '../machine/statfs.ts';
+import { reasonOf } from '../machine/errors.ts';
 
 export function askMountHelper(socketPath: string): AskMounts {
   return async (paths, cancelled) => {

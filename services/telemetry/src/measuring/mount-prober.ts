@@ -1,10 +1,10 @@
 /** Asks file systems for their space, so that a mount that hangs costs only its own values. */
 import { setImmediate } from 'node:timers/promises';
-import type { AskMounts, Space } from '../machine/host.js';
-import type { Machine } from '../machine/machine.js';
-import { toByteString } from '../machine/mount-table.js';
-import type { FileSystem } from './mounts.js';
-import { type Outcome, outcomeOfError, Poller, type TimeLimits } from './source.js';
+import type { AskMounts, Space } from '../machine/host.ts';
+import type { Machine } from '../machine/machine.ts';
+import { toByteString } from '../machine/mount-table.ts';
+import type { FileSystem } from './mounts.ts';
+import { type Outcome, outcomeOfError, Poller, type TimeLimits } from './source.ts';
 
 const mountLimits: TimeLimits = { waitMs: 1_000, deadlineMs: 10_000 };
 /** Bounds the processes that wait for single mounts. */

@@ -1,7 +1,7 @@
 /** Which mounts of a machine hold data, and which of them belong to one file system. */
-import type { Host } from '../machine/host.js';
-import { type Mount, readRawMounts } from '../machine/mount-table.js';
-import { parseTypesWithoutDevice } from '../machine/proc.js';
+import type { Host } from '../machine/host.ts';
+import { type Mount, readRawMounts } from '../machine/mount-table.ts';
+import { parseTypesWithoutDevice } from '../machine/proc.ts';
 
 export interface FileSystem {
   /** `remote`: its space belongs to a server, or to the disks below a FUSE program. */

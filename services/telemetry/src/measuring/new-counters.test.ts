@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { SeriesRecorder } from '../series/series-recorder.js';
-import { NewCounters } from './new-counters.js';
-import { counter } from './reading.js';
+import { SeriesRecorder } from '../series/series-recorder.ts';
+import { NewCounters } from './new-counters.ts';
+import { counter } from './reading.ts';
 
 const metric = counter('failed_total', '1', 0);
 const file = { kind: 'file', name: 'cron.prom' } as const;

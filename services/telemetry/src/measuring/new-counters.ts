@@ -1,9 +1,9 @@
 /** Lets charts and rules count the first events of a counter that appears in a text file or on the page of an exporter. */
 import { BoundedMap, metricId } from '@starling/gossip';
-import { isFirstEvents } from './increase.js';
-import type { Measurement } from './reading.js';
-import { sourceId } from './source-states.js';
-import type { SourceReport } from './source.js';
+import { isFirstEvents } from './increase.ts';
+import type { Measurement } from './reading.ts';
+import { sourceId } from './source-states.ts';
+import type { SourceReport } from './source.ts';
 
 const maxRememberedCounters = 40_000;
 

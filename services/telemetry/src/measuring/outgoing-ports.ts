@@ -2,9 +2,9 @@
  * Measures how many of the local ports the connections to one destination take. Without a free port, `connect` fails with
  * EADDRNOTAVAIL, and no counter of the kernel records that failure.
  */
-import type { Machine } from '../machine/machine.js';
-import { sum } from './counters.js';
-import { words } from '../machine/proc.js';
+import type { Machine } from '../machine/machine.ts';
+import { sum } from './counters.ts';
+import { words } from '../machine/proc.ts';
 
 /** Reading the tables of sockets costs about 4 µs for each socket, so the node reads them rarely, and only up to this size. */
 const maxSockets = 250_000;

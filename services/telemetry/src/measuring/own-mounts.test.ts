@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { askPath } from '../machine/statfs.js';
-import type { Space } from '../machine/host.js';
-import { Unmeasurable } from '../machine/errors.js';
-import { ReadResults } from '../machine/read-results.js';
-import { askOwnMounts } from './own-mounts.js';
+import { askPath } from '../machine/statfs.ts';
+import type { Space } from '../machine/host.ts';
+import { Unmeasurable } from '../machine/errors.ts';
+import { ReadResults } from '../machine/read-results.ts';
+import { askOwnMounts } from './own-mounts.ts';
 
 const tableOf = (mounts: Readonly<Record<string, string>>): string =>
   Object.entries(mounts)

@@ -3,13 +3,13 @@
  * tells its space, and every pod has such paths: the kubelet keeps the pod's /etc/hosts on its own disk, and the root of the
  * container is on the disk of the images. The device numbers show which file system each path is on.
  */
-import type { AskMounts, SpaceAnswer } from '../machine/host.js';
-import { askPath } from '../machine/statfs.js';
-import type { Machine } from '../machine/machine.js';
-import { readRawMounts, toByteString } from '../machine/mount-table.js';
-import { Unmeasurable } from '../machine/errors.js';
-import { type FileSystem, findFileSystems } from './mounts.js';
-import { volumeOf } from './volumes.js';
+import type { AskMounts, SpaceAnswer } from '../machine/host.ts';
+import { askPath } from '../machine/statfs.ts';
+import type { Machine } from '../machine/machine.ts';
+import { readRawMounts, toByteString } from '../machine/mount-table.ts';
+import { Unmeasurable } from '../machine/errors.ts';
+import { type FileSystem, findFileSystems } from './mounts.ts';
+import { volumeOf } from './volumes.ts';
 
 const reason = 'the pod does not mount it; set node.access=full';
 const bootPartition = /^\/(?:boot|efi)(?:\/|$)/;

@@ -1,6 +1,6 @@
 /** What Node.js knows about a machine without /proc, such as one with macOS. */
 import { availableParallelism, cpus, freemem, loadavg, totalmem, uptime } from 'node:os';
-import type { CpuSeconds, Memory } from '../machine/proc.js';
+import type { CpuSeconds, Memory } from '../machine/proc.ts';
 
 /** On Linux, Node.js itself needs /proc for some of its values, and throws without it. */
 function valueOf(measure: () => number): number | undefined {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parsePrometheusText, PrometheusParser } from './prometheus-text.js';
+import { parsePrometheusText, PrometheusParser } from './prometheus-text.ts';
 
 const parse = (text: string, ...selected: string[]) =>
   [...parsePrometheusText(text, (name) => selected.length === 0 || selected.includes(name))].filter(

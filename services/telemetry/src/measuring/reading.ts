@@ -1,7 +1,7 @@
 /** What a collector returns: definition and value together, so that devices may come and go. */
-import type { Reading } from '../feature/feature.js';
+import type { Reading } from '../feature/feature.ts';
 import type { MetricDefinition } from '@starling/gossip';
-import type { PrometheusSeries } from './prometheus-text.js';
+import type { PrometheusSeries } from './prometheus-text.ts';
 
 /**
  * A reading before it is known whether this machine has the metric. `value` is null if there is none yet, and undefined

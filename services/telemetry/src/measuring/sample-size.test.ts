@@ -9,8 +9,8 @@ import {
   toMultiple,
 } from '@starling/gossip';
 import { expect, it, onTestFinished } from 'vitest';
-import { Machine, publishedOf, telemetryAt } from './machine.fixture.js';
-import type { Reading } from '../feature/feature.js';
+import { Machine, publishedOf, telemetryAt } from './machine.fixture.ts';
+import type { Reading } from '../feature/feature.ts';
 
 /** A machine with one disk and one network card that has been busy for a year. */
 function createBusyMachine(): Machine {

@@ -1,10 +1,10 @@
 import { type Input, limits } from '@starling/gossip';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { VirtualTime } from '../feature/virtual-time.fixture.js';
-import { Sampler } from './sampler.js';
-import { readerAt } from './machine.fixture.js';
-import { droppedUserSeries } from './user-metrics.js';
-import type { RankedReading as Reading } from './reading.js';
+import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { Sampler } from './sampler.ts';
+import { readerAt } from './machine.fixture.ts';
+import { droppedUserSeries } from './user-metrics.ts';
+import type { RankedReading as Reading } from './reading.ts';
 
 const reading = (name: string, value: number | undefined, attributes = {}): Reading => ({
   metric: { name, attributes, unit: '1', type: 'gauge', exponent: 0 },

@@ -2,8 +2,8 @@
  * Turns readings of the machine into inputs of the engine: samples, and a new descriptor when the metrics changed.
  * To publish a new metric, see collector.ts.
  */
-import type { RankedReading as Reading } from './reading.js';
-import { selectionKeyOf, selectSeries } from './selection.js';
+import type { RankedReading as Reading } from './reading.ts';
+import { selectionKeyOf, selectSeries } from './selection.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { type Descriptor, type Input, limits, sampleValuesOf } from '@starling/gossip';
 import type { Scheduler, Task } from '@starling/runtime';

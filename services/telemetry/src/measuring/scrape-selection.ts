@@ -1,6 +1,6 @@
 /** Finds the names in STARLING_SCRAPE_SELECT that no exporter has. */
 import { suggestName } from '@starling/runtime';
-import type { SourceReport } from './source.js';
+import type { SourceReport } from './source.ts';
 
 /** Maximum number of names that one round of scrapes keeps for suggestions. */
 const maxOfferedNames = 5_000;

@@ -1,8 +1,8 @@
 /** Selects the series that a node publishes. Rules see all of them, but a descriptor has room for few. */
 import { countFitting, type Descriptor, limits, metricError, metricId } from '@starling/gossip';
-import { describeUngossiped, type Omission } from './ungossiped.js';
-import { gauge, type Obstacle, type Rank, type RankedReading, rounding } from './reading.js';
-import { droppedUserSeries } from './user-metrics.js';
+import { describeUngossiped, type Omission } from './ungossiped.ts';
+import { gauge, type Obstacle, type Rank, type RankedReading, rounding } from './reading.ts';
+import { droppedUserSeries } from './user-metrics.ts';
 
 export interface Selection {
   readonly descriptor: Descriptor;

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { MetricDefinition } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
-import { gauge, type RankedReading, rounding } from './reading.js';
-import type { SourceReport } from './source.js';
+import { gauge, type RankedReading, rounding } from './reading.ts';
+import type { SourceReport } from './source.ts';
 
 export interface SourceState extends SourceReport {
   /** Since a file was written; for other sources, since they were last read without an error, or else first tried. */

@@ -1,7 +1,7 @@
 /** A source is whatever yields values and can fail by itself: a collector, a mount, a sensor, a text file, an exporter. */
 import { withDeadline } from '@starling/runtime';
-import type { Machine } from '../machine/machine.js';
-import { NoAnswerError, reasonOf, Unmeasurable } from '../machine/errors.js';
+import type { Machine } from '../machine/machine.ts';
+import { NoAnswerError, reasonOf, Unmeasurable } from '../machine/errors.ts';
 
 export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter' | 'selection';
 

@@ -1,14 +1,14 @@
 /** Measures this machine and this process, and reads the metrics of users. */
-import { type Machine, openMachine } from '../machine/machine.js';
+import { type Machine, openMachine } from '../machine/machine.ts';
 import { metricId, type Result } from '@starling/gossip';
 import { type Log, readList } from '@starling/runtime';
-import { openCgroup } from './cgroup.js';
-import { type Collector, collectorLimits, CollectorRunner, type MountAccess } from './collector.js';
-import * as collectorsByName from './collectors/index.js';
-import { type Measurement, type RankedReading, unmeasurable } from './reading.js';
-import { type SourceState, SourceStates } from './source-states.js';
-import type { SourceReport, TimeLimits } from './source.js';
-import type { UserMetrics } from './user-metrics.js';
+import { openCgroup } from './cgroup.ts';
+import { type Collector, collectorLimits, CollectorRunner, type MountAccess } from './collector.ts';
+import * as collectorsByName from './collectors/index.ts';
+import { type Measurement, type RankedReading, unmeasurable } from './reading.ts';
+import { type SourceState, SourceStates } from './source-states.ts';
+import type { SourceReport, TimeLimits } from './source.ts';
+import type { UserMetrics } from './user-metrics.ts';
 
 export const collectors: readonly Collector[] = Object.values(collectorsByName);
 

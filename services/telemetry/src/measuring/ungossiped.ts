@@ -1,10 +1,10 @@
 /** Tells `starling doctor` which series of text files and exporters the gossip leaves out. */
 import { formatCount, groupBy } from '@starling/contract';
-import type { FeatureContext, Reading } from '../feature/feature.js';
-import { noteBlindSpot } from '../records/blind-spots.js';
-import type { NamedFacts } from '../records/conditions.js';
-import type { Obstacle, Rank } from './reading.js';
-import { droppedUserSeries } from './user-metrics.js';
+import type { FeatureContext, Reading } from '../feature/feature.ts';
+import { noteBlindSpot } from '../records/blind-spots.ts';
+import type { NamedFacts } from '../records/conditions.ts';
+import type { Obstacle, Rank } from './reading.ts';
+import { droppedUserSeries } from './user-metrics.ts';
 
 /** A series that the node does not publish. */
 export interface Omission {

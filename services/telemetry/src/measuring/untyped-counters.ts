@@ -4,7 +4,7 @@
  * own, such as `mysql_global_status_queries:rate`, and the reader chooses between the two.
  */
 import { BoundedMap, metricId, type MetricDefinition } from '@starling/gossip';
-import { Increase } from './increase.js';
+import { Increase } from './increase.ts';
 
 interface Watched {
   readonly increase: Increase;

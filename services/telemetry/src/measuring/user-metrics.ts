@@ -1,9 +1,9 @@
 /** Metrics that users add: from text files, and from exporters on this machine. */
 import { formatCount, maxTimeMs } from '@starling/contract';
 import { join } from 'node:path';
-import type { Machine } from '../machine/machine.js';
+import type { Machine } from '../machine/machine.ts';
 import { setImmediate } from 'node:timers/promises';
-import { jobMetrics, openRunMetric } from './job-runs.js';
+import { jobMetrics, openRunMetric } from './job-runs.ts';
 import {
   chooseExponent,
   fitsSample,
@@ -12,14 +12,14 @@ import {
   unitOfName,
   reservedName,
 } from '@starling/gossip';
-import { NewCounters } from './new-counters.js';
-import type { PrometheusSeries } from './prometheus-text.js';
-import { gauge, type Measurement, type Obstacle, type OriginalSeries, type Rank, rounding } from './reading.js';
-import { ScrapeSelection } from './scrape-selection.js';
-import { sourceId } from './source-states.js';
-import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';
-import { UntypedCounters } from './untyped-counters.js';
-import { type MetricsText, metricsFileReader, readExporter, type SeriesBudget } from './user-sources.js';
+import { NewCounters } from './new-counters.ts';
+import type { PrometheusSeries } from './prometheus-text.ts';
+import { gauge, type Measurement, type Obstacle, type OriginalSeries, type Rank, rounding } from './reading.ts';
+import { ScrapeSelection } from './scrape-selection.ts';
+import { sourceId } from './source-states.ts';
+import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.ts';
+import { UntypedCounters } from './untyped-counters.ts';
+import { type MetricsText, metricsFileReader, readExporter, type SeriesBudget } from './user-sources.ts';
 
 export interface UserMetricSources {
   /** Every *.prom in this directory is read; null for none. */

@@ -1,9 +1,9 @@
 /** Reads one text file or exporter with metrics of users. Neither may block, fill the memory, or reach other machines unasked. */
 import { setImmediate } from 'node:timers/promises';
 import { TextDecoder } from 'node:util';
-import type { Host, OpenFile } from '../machine/host.js';
+import type { Host, OpenFile } from '../machine/host.ts';
 import { encodingOf } from '@starling/runtime';
-import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.js';
+import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.ts';
 
 /** What a file or a page of an exporter contains. */
 export interface MetricsText {

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { isLinux, linuxSkipReason } from '../../../../test/support/linux-only.js';
-import { Machine, telemetryAt } from './machine.fixture.js';
-import { askMountHelper } from './mount-helper.js';
+import { isLinux, linuxSkipReason } from '../../../../test/support/linux-only.ts';
+import { Machine, telemetryAt } from './machine.fixture.ts';
+import { askMountHelper } from './mount-helper.ts';
 
 const volumes = '/var/lib/kubelet/pods/3fa85f64-5717-4562-b3fc-2c963f66afa6/volumes';
 const script = join(import.meta.dirname, '../../../../charts/starling/files/mount-helper.mjs');

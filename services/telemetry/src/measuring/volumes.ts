@@ -1,5 +1,5 @@
 /** PersistentVolumes of Kubernetes among the mounts of a machine. */
-import type { Mount } from '../machine/mount-table.js';
+import type { Mount } from '../machine/mount-table.ts';
 
 /** Kinds of volumes that have no PersistentVolume. */
 const ofPodOnly = /^(?:empty-dir|secret|configmap|projected|downward-api)$/;

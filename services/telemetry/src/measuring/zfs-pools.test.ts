@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from '@starling/monitor/core/rules/condition-monitor';
 import { defaultRules } from '@starling/monitor/core/rules/rules';
-import { gauge, rounding } from './reading.js';
-import { asPartOfPool, measureZfsPools } from './zfs-pools.js';
+import { gauge, rounding } from './reading.ts';
+import { asPartOfPool, measureZfsPools } from './zfs-pools.ts';
 
 /** Each dataset uses 60 GiB. */
 function datasetsOf(freeGibibytes: readonly number[]): Parameters<typeof measureZfsPools>[0] {

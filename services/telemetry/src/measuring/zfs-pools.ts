@@ -4,9 +4,9 @@
  */
 import { groupBy } from '@starling/contract';
 import { metricId } from '@starling/gossip';
-import type { Mount } from '../machine/mount-table.js';
-import type { Space } from '../machine/host.js';
-import { gauge, type Measurement, rounding } from './reading.js';
+import type { Mount } from '../machine/mount-table.ts';
+import type { Space } from '../machine/host.ts';
+import { gauge, type Measurement, rounding } from './reading.ts';
 
 /** The datasets are measured one after another, so their figures for the free space of one pool differ a little. */
 const tolerance = { share: 0.01, bytes: 64 * 1_024 * 1_024 } as const;

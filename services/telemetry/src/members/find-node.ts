@@ -1,6 +1,6 @@
 /** Finds a node in a list of nodes, and tells whether a node is present. */
 import { findNodes, type NodeStatus, ProblemError } from '@starling/contract';
-import { derived } from '../records/derived.js';
+import { derived } from '../records/derived.ts';
 
 const indexById = derived((nodes: readonly NodeStatus[]) => new Map(nodes.map((node) => [node.id, node])));
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { createView, findingsOfView, other } from '../../../../test/support/network-view.js';
-import { networkExposition } from './network-exposition.js';
+import { createView, findingsOfView, other } from '../../../../test/support/network-view.ts';
+import { networkExposition } from './network-exposition.ts';
 
 it('the series of a full disk stay unchanged while its machine is missing, and end when it is forgotten', () => {
   const { now, core, view, apply } = createView();

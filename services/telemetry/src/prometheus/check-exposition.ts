@@ -1,7 +1,7 @@
 /** The checks of the whole network in the Prometheus text format, under the names that each prober uses on `/metrics`. */
 import type { CheckInfo } from '@starling/contract';
-import { clusterLabelOf } from './network-exposition.js';
-import { formatLabels, header, type Labels } from './prometheus-names.js';
+import { clusterLabelOf } from './network-exposition.ts';
+import { formatLabels, header, type Labels } from './prometheus-names.ts';
 
 type Series = readonly [labels: Labels, value: number | null | undefined];
 type CheckFamily = readonly [name: string, help: string, seriesOf: (check: CheckInfo) => readonly Series[]];

@@ -10,7 +10,7 @@ import {
   raisesAlert,
 } from '@starling/contract';
 import { isProgram, reservedName } from '@starling/gossip';
-import type { OriginalSeries } from '../measuring/reading.js';
+import type { OriginalSeries } from '../measuring/reading.ts';
 import {
   familyName,
   formatLabels,
@@ -19,8 +19,8 @@ import {
   type Labels,
   type MetricIdentity,
   toLabels,
-} from './prometheus-names.js';
-import { userExposition } from './user-exposition.js';
+} from './prometheus-names.ts';
+import { userExposition } from './user-exposition.ts';
 
 /** Series per scrape. Further series are omitted, and counted in `starling_network_series_omitted`. */
 export const maxNetworkSeries = 2_000_000;

@@ -1,6 +1,6 @@
 import type { EngineEvent } from '@starling/gossip';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type Metrics, createMetrics } from './process-metrics.js';
+import { type Metrics, createMetrics } from './process-metrics.ts';
 
 const id = 'aa'.repeat(32);
 let certificate: { notBeforeMs: number; notAfterMs: number } | null;

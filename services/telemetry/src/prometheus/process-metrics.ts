@@ -4,9 +4,9 @@ import { type EngineEvent, rejectionReasons, reportedLimits } from '@starling/go
 import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/http';
 import { timerDelays, type TransportGauges } from '@starling/network';
 import { Counter, Gauge, Histogram } from 'prom-client';
-import { addMessageMetrics } from './message-metrics.js';
-import { addSourceMetrics, type MeasuredSource } from './source-metrics.js';
-import { addTransportMetrics } from './transport-metrics.js';
+import { addMessageMetrics } from './message-metrics.ts';
+import { addSourceMetrics, type MeasuredSource } from './source-metrics.ts';
+import { addTransportMetrics } from './transport-metrics.ts';
 
 export interface MetricsSources extends ProcessMetricsSources {
   readonly counts: () => Counts;

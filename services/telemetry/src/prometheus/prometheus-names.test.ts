@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { familyName, formatLabels, toLabels } from './prometheus-names.js';
+import { familyName, formatLabels, toLabels } from './prometheus-names.ts';
 
 describe('familyName', () => {
   it.each([

@@ -1,7 +1,7 @@
 import type { NodeSummary } from '@starling/contract';
-import { findingOf } from '../../../../test/support/findings.js';
+import { findingOf } from '../../../../test/support/findings.ts';
 import { expect, it } from 'vitest';
-import { nodeExposition, scrapeTargets } from './scrape-targets.js';
+import { nodeExposition, scrapeTargets } from './scrape-targets.ts';
 
 const node = (id: string, name: string, state: NodeSummary['state'] = 'alive') =>
   ({ id, name, state, version: '', labels: {}, ageSeconds: 90, values: { jobs: 3 } }) as unknown as NodeSummary;

@@ -8,7 +8,7 @@ import {
   ProblemError,
   qualifiedNameOf,
 } from '@starling/contract';
-import { type ExpositionOptions, machineExposition, type NodesReader } from './network-exposition.js';
+import { type ExpositionOptions, machineExposition, type NodesReader } from './network-exposition.ts';
 
 export const nodeMetricsPath = '/metrics/node';
 /** Query parameter of `nodeMetricsPath`: an id or a name. */

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import { addTransportMetrics } from './transport-metrics.js';
+import { addTransportMetrics } from './transport-metrics.ts';
 
 async function seriesOf(counters: Readonly<Record<string, number>>): Promise<string[]> {
   const registry = new Registry();

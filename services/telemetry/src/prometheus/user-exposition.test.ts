@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { parsePrometheusText } from '../measuring/prometheus-text.js';
-import { formatLabels } from './prometheus-names.js';
-import { userExposition } from './user-exposition.js';
+import { parsePrometheusText } from '../measuring/prometheus-text.ts';
+import { formatLabels } from './prometheus-names.ts';
+import { userExposition } from './user-exposition.ts';
 
 /** Returns the page for these files, without the help that a family gets by default. */
 function pageOf(...files: string[]): string {

@@ -1,8 +1,8 @@
 /** The series of a machine's text files and exporters in the Prometheus text format, as they were read. */
 import { groupBy } from '@starling/contract';
-import type { PrometheusFamily } from '../measuring/prometheus-text.js';
-import type { OriginalSeries } from '../measuring/reading.js';
-import { familyName, header, isTakenName, type Labels } from './prometheus-names.js';
+import type { PrometheusFamily } from '../measuring/prometheus-text.ts';
+import type { OriginalSeries } from '../measuring/reading.ts';
+import { familyName, header, isTakenName, type Labels } from './prometheus-names.ts';
 
 /** A series with the names that it has on the page. */
 interface NamedSeries {

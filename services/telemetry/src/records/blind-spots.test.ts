@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { type BlindSpot, BlindSpots, noteBlindSpot, noteRead, type SightMemory } from './blind-spots.js';
-import { unused } from '../feature/context.fixture.js';
+import { type BlindSpot, BlindSpots, noteBlindSpot, noteRead, type SightMemory } from './blind-spots.ts';
+import { unused } from '../feature/context.fixture.ts';
 
 const minuteMs = 60_000;
 

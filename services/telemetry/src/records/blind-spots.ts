@@ -9,8 +9,8 @@
 import { type GapReasonName, gapReasonOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import type { Publish, RecordKind } from './record-kind.js';
-import { codecOf, field } from './fields.js';
+import type { Publish, RecordKind } from './record-kind.ts';
+import { codecOf, field } from './fields.ts';
 
 export interface BlindSpot {
   /** What is not watched, such as `waits for outside servers`. */

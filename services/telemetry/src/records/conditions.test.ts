@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Condition, decodeConditions, encodeConditions } from './conditions.js';
+import { type Condition, decodeConditions, encodeConditions } from './conditions.ts';
 
 function publishedIds(ids: readonly string[]): string[] {
   const rest = { severity: 'warning', sinceMs: 1, metric: '', value: 0, threshold: 1, text: 'Down' } as const;

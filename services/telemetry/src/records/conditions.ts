@@ -3,7 +3,7 @@
  */
 import { maxTimeMs } from '@starling/contract';
 import { encodeUtf8, Reader, truncateText, Writer } from '@starling/gossip/format';
-import type { RecordKind } from './record-kind.js';
+import type { RecordKind } from './record-kind.ts';
 
 /** Maximum number of conditions in one record. Every release rejects a record with more. */
 export const maxConditions = 16;

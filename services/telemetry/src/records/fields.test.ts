@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { codecOf, field } from './fields.js';
+import { codecOf, field } from './fields.ts';
 
 const itemOf = (states: readonly string[]) => field.object({ state: field.oneOf(states), name: field.text(4) });
 const codec = codecOf(field.list(itemOf(['up', 'down']), 2));

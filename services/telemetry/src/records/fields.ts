@@ -6,7 +6,7 @@
  *     const problemsKind = { name, number, summary, examples, ...codecOf(field.list(field.sized(problem), 16)) };
  */
 import { fromHex, Reader, toHex, truncateText, varintBytes, Writer } from '@starling/gossip/format';
-import type { Layout, RecordKind } from './record-kind.js';
+import type { Layout, RecordKind } from './record-kind.ts';
 
 export interface Field<Value> {
   readonly maxBytes: number;

@@ -1,8 +1,8 @@
 /** Puts the real publisher between a feature and a test. */
-import type { RecordKind } from './record-kind.js';
-import { blindSpotsKind } from './blind-spots.js';
-import type { FeatureContext } from '../feature/feature.js';
-import { RecordPublisher } from './record-publisher.js';
+import type { RecordKind } from './record-kind.ts';
+import { blindSpotsKind } from './blind-spots.ts';
+import type { FeatureContext } from '../feature/feature.ts';
+import { RecordPublisher } from './record-publisher.ts';
 
 /** Returns a function `publish` for a feature. `receive` gets what the other nodes would read, except blind spots. */
 export function publishingTo(

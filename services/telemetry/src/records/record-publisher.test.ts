@@ -2,11 +2,11 @@ import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
 import { limits } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import { codecOf, field } from './fields.js';
-import type { RecordKind } from './record-kind.js';
-import { firstItems, firstItemsOf, isEmptyList } from './shrinking.js';
-import { blindSpotsKind } from './blind-spots.js';
-import { hasReservedPlace, RecordPublisher, type RecordPublisherOptions } from './record-publisher.js';
+import { codecOf, field } from './fields.ts';
+import type { RecordKind } from './record-kind.ts';
+import { firstItems, firstItemsOf, isEmptyList } from './shrinking.ts';
+import { blindSpotsKind } from './blind-spots.ts';
+import { hasReservedPlace, RecordPublisher, type RecordPublisherOptions } from './record-publisher.ts';
 
 type ListKind = RecordKind<readonly string[]>;
 

@@ -9,10 +9,10 @@
  */
 import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
 import { isVolatileKind } from '@starling/gossip/format';
-import { priorities, type PublishOptions, type RecordKind } from './record-kind.js';
-import { encodeWithin } from './shrinking.js';
-import { BlindSpots, noteBlindSpot } from './blind-spots.js';
-import type { FeatureContext } from '../feature/feature.js';
+import { priorities, type PublishOptions, type RecordKind } from './record-kind.ts';
+import { encodeWithin } from './shrinking.ts';
+import { BlindSpots, noteBlindSpot } from './blind-spots.ts';
+import type { FeatureContext } from '../feature/feature.ts';
 
 export interface RecordPublisherOptions {
   /** All kinds that this node may publish. The publisher reserves places for the essential kinds. */

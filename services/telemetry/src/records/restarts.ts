@@ -1,7 +1,7 @@
 /** The wire format in which a node lists its recent restarts, and whether a crash or a reboot preceded each. */
 import { isReplica, type Labelled } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';
-import type { RecordKind } from './record-kind.js';
+import type { RecordKind } from './record-kind.ts';
 
 export interface Restart {
   /** When the node restarted, as Unix time by its own clock. */

@@ -1,5 +1,5 @@
 /** How the value of a record becomes smaller when its node lacks room (records/record-publisher.ts). */
-import type { RecordKind, Shrinking } from './record-kind.js';
+import type { RecordKind, Shrinking } from './record-kind.ts';
 
 /** Shrinks a list from its end, so the feature must state the most important items first. */
 export function firstItems<Item>(what: string): Shrinking<readonly Item[]> {

@@ -9,8 +9,8 @@ import {
   type ReplicatedEntry,
   toHex,
 } from '@starling/gossip/format';
-import type { RecordKind } from '../records/record-kind.js';
-import { isEmptyList } from '../records/shrinking.js';
+import type { RecordKind } from '../records/record-kind.ts';
+import { isEmptyList } from '../records/shrinking.ts';
 
 export type ReplicatedKind = RecordKind<readonly ReplicatedEntry[]> & EntryKind;
 

@@ -1,6 +1,6 @@
 /** The payloads with which a node fetches a peer's copy of a state, page by page (PROTOCOL 7.13). */
 import { deflateSync, inflateSync } from 'node:zlib';
-import { codecOf, field } from '../records/fields.js';
+import { codecOf, field } from '../records/fields.ts';
 
 export const copyLimits = { pageBytes: 32_000, pages: 16 } as const;
 

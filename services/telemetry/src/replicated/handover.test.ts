@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import type { EngineEvent } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
 import { expect, it, vi } from 'vitest';
-import { type StateDeclaration, stored } from '../feature/state.js';
+import { type StateDeclaration, stored } from '../feature/state.ts';
 import { confirmedEntries } from '@starling/monitor/core/replicated/confirmed-entries';
-import { Handover, type HandoverOptions } from './handover.js';
-import { unused } from '../feature/context.fixture.js';
+import { Handover, type HandoverOptions } from './handover.ts';
+import { unused } from '../feature/context.fixture.ts';
 
 const file: StateDeclaration<unknown> = {
   name: 'words',

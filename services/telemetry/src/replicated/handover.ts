@@ -8,9 +8,9 @@
  */
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext, NoSettings, Provider } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import { formatState, type Heir, parseState, type StateDeclaration } from '../feature/state.js';
+import type { FeatureContext, NoSettings, Provider } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import { formatState, type Heir, parseState, type StateDeclaration } from '../feature/state.ts';
 import {
   decodePage,
   decodePageQuestion,
@@ -20,7 +20,7 @@ import {
   type Page,
   type PageQuestion,
   textOfPages,
-} from './handover-payloads.js';
+} from './handover-payloads.ts';
 
 export interface HandoverOptions extends Needs<'questions'> {
   readonly scheduler: Pick<FeatureContext['scheduler'], 'after'>;

@@ -1,10 +1,10 @@
 /** Replicates entries that any member may sign, such as silences and the notes on incidents. */
 import type { Replica } from '@starling/network/replicated';
-import type { FeatureContext } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import type { ReplicatedKind } from './entries.js';
-import { type ReplicaOptions, replicate } from './node.js';
-import { admittedSigners } from './signers.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import type { ReplicatedKind } from './entries.ts';
+import { type ReplicaOptions, replicate } from './node.ts';
+import { admittedSigners } from './signers.ts';
 
 /** Silences, windows and notes have the time that people meant, even if this machine's clock is wrong. */
 export function majorityClockOf(clock: FeatureContext['clock']): FeatureContext['clock'] {

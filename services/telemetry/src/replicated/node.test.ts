@@ -3,11 +3,11 @@ import type { ReplicatedEntry } from '@starling/gossip/format';
 import { repeatRoundMs, type Replica } from '@starling/network/replicated';
 import { TaskGroup } from '@starling/runtime';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { MemoryDirectory, VirtualTime } from '../feature/virtual-time.fixture.js';
-import { type ReplicaContext, replicate } from './node.js';
-import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
-import { publishingTo } from '../records/record-publisher.fixture.js';
-import type { Lapse } from '../feature/needs.js';
+import { MemoryDirectory, VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { type ReplicaContext, replicate } from './node.ts';
+import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.ts';
+import { publishingTo } from '../records/record-publisher.fixture.ts';
+import type { Lapse } from '../feature/needs.ts';
 
 let time: VirtualTime;
 /** How far the wall clocks of all nodes are ahead. */

@@ -8,8 +8,8 @@ import {
   type ReplicaHost,
   type ReplicaOptions as NetworkOptions,
 } from '@starling/network/replicated';
-import type { Needs } from '../feature/needs.js';
-import type { ReplicatedKind } from './entries.js';
+import type { Needs } from '../feature/needs.ts';
+import type { ReplicatedKind } from './entries.ts';
 
 export interface ReplicaOptions extends Omit<NetworkOptions, 'keepsLapsed' | 'isMissed' | 'onKept'> {
   readonly kind: ReplicatedKind;

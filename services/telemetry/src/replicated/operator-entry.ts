@@ -3,10 +3,10 @@ import type { SeedsResponse } from '@starling/contract';
 import type { EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
 import { type ReplicatedEntry } from '@starling/gossip/format';
-import type { FeatureContext } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import type { ReplicatedKind } from './entries.js';
-import { type ReplicaOptions, replicate } from './node.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import type { ReplicatedKind } from './entries.ts';
+import { type ReplicaOptions, replicate } from './node.ts';
 
 export interface OperatorEntry {
   entries(): readonly ReplicatedEntry[];

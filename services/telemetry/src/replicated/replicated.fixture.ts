@@ -1,6 +1,6 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import type { EntrySigner } from '@starling/gossip/format';
-import { replicatedKind } from './entries.js';
+import { replicatedKind } from './entries.ts';
 
 export const hourMs = 3_600_000;
 export const notesKind = replicatedKind({

@@ -7,7 +7,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { Reader, Writer } from '@starling/gossip/format';
-import type { BlockFile, BlockStorage } from '../feature/block-storage.js';
+import type { BlockFile, BlockStorage } from '../feature/block-storage.ts';
 
 const slotBytes = 65_536;
 const headerBytes = 8;

@@ -1,8 +1,8 @@
 import type { StoredFile } from '@starling/runtime';
 import { expect, it } from 'vitest';
-import { MemoryBlocks } from '../feature/block-storage.fixture.js';
-import { VirtualTime } from '../feature/virtual-time.fixture.js';
-import { Checkpoints } from './checkpoints.js';
+import { MemoryBlocks } from '../feature/block-storage.fixture.ts';
+import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { Checkpoints } from './checkpoints.ts';
 
 const minuteMs = 60_000;
 const declaration = { name: 'example.json', maxBytes: 2 ** 20, content: 'example', hasMeasurements: true };

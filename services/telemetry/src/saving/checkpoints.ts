@@ -8,9 +8,9 @@
  */
 import { crc32 } from 'node:zlib';
 import type { Scheduler, StoredFile, StoredFileOptions } from '@starling/runtime';
-import type { BlockStorage } from '../feature/block-storage.js';
-import { type Change, CheckpointFile, maxDeltaBytes } from './checkpoint-file.js';
-import { applyDelta, makeDelta } from './text-delta.js';
+import type { BlockStorage } from '../feature/block-storage.ts';
+import { type Change, CheckpointFile, maxDeltaBytes } from './checkpoint-file.ts';
+import { applyDelta, makeDelta } from './text-delta.ts';
 
 type Storage = (options: StoredFileOptions) => StoredFile;
 

@@ -1,9 +1,9 @@
 import { TokenBucket } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../feature/virtual-time.fixture.js';
-import { Asker } from './asker.js';
-import { encodeRefusal } from './payloads.js';
-import { readListQuery } from './request.js';
+import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { Asker } from './asker.ts';
+import { encodeRefusal } from './payloads.ts';
+import { readListQuery } from './request.ts';
 
 it('a question that still waits for its turn at the deadline has only pending machines', async () => {
   const time = new VirtualTime();

@@ -1,10 +1,10 @@
 /** Sends a question to machines through the gossip engine, and collects the payloads of their answers. */
 import { type EngineEvent, equalBytes, type NodeId } from '@starling/gossip';
 import { withDeadline } from '@starling/runtime';
-import type { Needs } from '../feature/needs.js';
-import type { OwnAnswers } from './own-answers.js';
-import { encodeQuestion, encodeRefusal, type SeriesQuestion } from './payloads.js';
-import { ReaderTurns } from './reader-turns.js';
+import type { Needs } from '../feature/needs.ts';
+import type { OwnAnswers } from './own-answers.ts';
+import { encodeQuestion, encodeRefusal, type SeriesQuestion } from './payloads.ts';
+import { ReaderTurns } from './reader-turns.ts';
 
 /** The payload of each machine that has answered in time. */
 export type Payloads = Map<NodeId, Uint8Array>;

@@ -1,7 +1,7 @@
 /** Decides which machines a question goes to, and names the machines that cannot answer. */
 import { groupBy, type NodeStatus, qualifiedNameOf } from '@starling/contract';
 import { limits, type NodeId, runsMonitor } from '@starling/gossip';
-import { findNode, isPresent } from '../members/find-node.js';
+import { findNode, isPresent } from '../members/find-node.ts';
 
 export interface Audience {
   /** The running machines that can answer, sorted by id. This node is among them, unless the request leaves it out. */

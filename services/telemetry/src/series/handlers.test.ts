@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { describeFlaws, describeMissingMachines, type NodeStatus, seriesCsv } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { SeriesReading } from './series.js';
-import { seriesHandlers } from './handlers.js';
-import { OwnAnswers } from './own-answers.js';
-import { encodeQuestion } from './payloads.js';
-import { rangeOf } from './request.js';
-import { minuteMs, startMs, usage, VirtualStore } from './series.fixture.js';
+import type { SeriesReading } from './series.ts';
+import { seriesHandlers } from './handlers.ts';
+import { OwnAnswers } from './own-answers.ts';
+import { encodeQuestion } from './payloads.ts';
+import { rangeOf } from './request.ts';
+import { minuteMs, startMs, usage, VirtualStore } from './series.fixture.ts';
 
 const nowMs = startMs + 61 * minuteMs;
 const hour = {

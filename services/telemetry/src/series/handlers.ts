@@ -10,14 +10,14 @@ import {
 } from '@starling/contract';
 import { isProgram, limits, type NodeId, protocolCapabilities } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
-import type { FeatureContext } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import type { Asker, AskOptions, Replies } from './asker.js';
-import { type Audience, audienceOf } from './audience.js';
-import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.js';
-import { commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.js';
-import { mergeListings } from './listing.js';
-import { describeMetric } from './metric-traits.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import type { Asker, AskOptions, Replies } from './asker.ts';
+import { type Audience, audienceOf } from './audience.ts';
+import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.ts';
+import { commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.ts';
+import { mergeListings } from './listing.ts';
+import { describeMetric } from './metric-traits.ts';
 import {
   decodeListAnswer,
   decodeValuesAnswer,
@@ -25,13 +25,13 @@ import {
   type Refusal,
   type ValuesAnswer,
   type ValuesQuestion,
-} from './payloads.js';
-import { mayBeOfProgram, withProgramFilter } from './programs.js';
-import type { RemovedMachine } from './removed-machines.js';
-import { type HistorySources, networkTimeMs, replicatedAnswerOf } from './replicated-series.js';
-import { readListQuery, readValuesQuery, type ValuesQuery } from './request.js';
-import { programLabel } from './series.js';
-import { decodeValue, encodeValue } from './value-code.js';
+} from './payloads.ts';
+import { mayBeOfProgram, withProgramFilter } from './programs.ts';
+import type { RemovedMachine } from './removed-machines.ts';
+import { type HistorySources, networkTimeMs, replicatedAnswerOf } from './replicated-series.ts';
+import { readListQuery, readValuesQuery, type ValuesQuery } from './request.ts';
+import { programLabel } from './series.ts';
+import { decodeValue, encodeValue } from './value-code.ts';
 
 export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
   readonly self: NodeId;

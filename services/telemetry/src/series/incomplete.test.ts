@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { lackingStepsOf } from './incomplete.js';
-import { minuteMs, startMs, usage, VirtualStore } from './series.fixture.js';
+import { lackingStepsOf } from './incomplete.ts';
+import { minuteMs, startMs, usage, VirtualStore } from './series.fixture.ts';
 
 it('two minutes of a limit do not mark the time before them', async () => {
   const machine = await new VirtualStore().start();

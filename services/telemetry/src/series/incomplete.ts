@@ -1,7 +1,7 @@
 /** Says for which steps a chart lacks a machine or a series: on the answering machine, and for the answers of all machines. */
 import type { IncompleteSpan } from '@starling/contract';
-import { type LackingSteps, questionLimits, type ValuesQuestion } from './payloads.js';
-import type { Cut } from './store/losses.js';
+import { type LackingSteps, questionLimits, type ValuesQuestion } from './payloads.ts';
+import type { Cut } from './store/losses.ts';
 
 type Range = ValuesQuestion['range'];
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type LabelCondition, matchesFilter } from './label-filter.js';
+import { type LabelCondition, matchesFilter } from './label-filter.ts';
 
 const filter: readonly LabelCondition[] = [
   { label: 'service', value: 'shop/', isPrefix: true },

@@ -1,6 +1,6 @@
 /** Selects series by their labels, as in `service=shop/*,state="a,b"`. The braces of a metric's id have the same form. */
 import { type LabelCondition, withoutTag } from '@starling/contract';
-import { selectingValuesOf } from './series.js';
+import { selectingValuesOf } from './series.ts';
 
 export { type LabelCondition, readFilter, splitMetricId } from '@starling/contract';
 

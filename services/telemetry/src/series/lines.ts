@@ -10,10 +10,10 @@ import {
   unionOf,
   whole,
   wholeSpan,
-} from './coverage.js';
-import { type Labels, valueOfLabel } from './label-filter.js';
-import { describeMetric } from './metric-traits.js';
-import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.js';
+} from './coverage.ts';
+import { type Labels, valueOfLabel } from './label-filter.ts';
+import { describeMetric } from './metric-traits.ts';
+import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.ts';
 
 /** Returns the 32-bit FNV-1a hash of a line's name in UTF-8. */
 export function hashOfName(name: string): number {

@@ -1,7 +1,7 @@
 /** Lists metrics with their labels, for the search: on one machine, and for the answers of many machines. */
 import { groupBy, type ListedSeriesMetric } from '@starling/contract';
 import { limits } from '@starling/gossip';
-import { describeMetric, titleOfMetric } from './metric-traits.js';
+import { describeMetric, titleOfMetric } from './metric-traits.ts';
 import {
   encodeListAnswer,
   type ListAnswer,
@@ -9,8 +9,8 @@ import {
   type ListedMetric,
   type ListQuestion,
   questionLimits,
-} from './payloads.js';
-import type { SeriesMetric } from './series.js';
+} from './payloads.ts';
+import type { SeriesMetric } from './series.ts';
 
 type NamedSeries = Pick<SeriesMetric, 'name' | 'unit' | 'attributes'>;
 

@@ -12,18 +12,18 @@
 import { ageSuffix, formatCount, isTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
-import { noteBlindSpot } from '../records/blind-spots.js';
-import type { FeatureContext, Provider } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import { decodePageQuestion } from '../replicated/handover-payloads.js';
-import type { RecordedValue, StoredSeries } from './series.js';
-import { consumerSettings } from '../machine/settings.js';
-import { Asker } from './asker.js';
-import { seriesHandlers } from './handlers.js';
-import { OwnAnswers } from './own-answers.js';
-import { RemovedMachines, removedMachinesFile } from './removed-machines.js';
-import { Losses, lossesFile } from './store/losses.js';
-import { maxSeries, SeriesStore } from './store/series-store.js';
+import { noteBlindSpot } from '../records/blind-spots.ts';
+import type { FeatureContext, Provider } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import { decodePageQuestion } from '../replicated/handover-payloads.ts';
+import type { RecordedValue, StoredSeries } from './series.ts';
+import { consumerSettings } from '../machine/settings.ts';
+import { Asker } from './asker.ts';
+import { seriesHandlers } from './handlers.ts';
+import { OwnAnswers } from './own-answers.ts';
+import { RemovedMachines, removedMachinesFile } from './removed-machines.ts';
+import { Losses, lossesFile } from './store/losses.ts';
+import { maxSeries, SeriesStore } from './store/series-store.ts';
 
 function readSeriesLimit(text: string): Result<number> {
   return /^\d{1,4}$/.test(text) && Number(text) <= maxSeries

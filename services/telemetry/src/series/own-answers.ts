@@ -1,11 +1,11 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import type { Needs } from '../feature/needs.js';
-import { lackingStepsOf } from './incomplete.js';
-import { type Labels, matchesFilter } from './label-filter.js';
-import { commonestUnit, hashOfName, largestFirst, lineNameOf, LineTotals } from './lines.js';
-import { encodeListing } from './listing.js';
+import type { Needs } from '../feature/needs.ts';
+import { lackingStepsOf } from './incomplete.ts';
+import { type Labels, matchesFilter } from './label-filter.ts';
+import { commonestUnit, hashOfName, largestFirst, lineNameOf, LineTotals } from './lines.ts';
+import { encodeListing } from './listing.ts';
 import {
   decodeQuestion,
   encodeRefusal,
@@ -13,18 +13,18 @@ import {
   type Line,
   type ValuesAnswer,
   type ValuesQuestion,
-} from './payloads.js';
+} from './payloads.ts';
 import {
   firstCoverageOf,
   type HistorySources,
   networkTimeMs,
   readReplicated,
   type ReplicatedSeries,
-} from './replicated-series.js';
-import { tiers } from './store/layout.js';
-import { levelOf, type StepRange } from './store/series-file.js';
-import type { SeriesStore, StoredSeries } from './store/series-store.js';
-import type { Beginning, StepValues } from './store/step-totals.js';
+} from './replicated-series.ts';
+import { tiers } from './store/layout.ts';
+import { levelOf, type StepRange } from './store/series-file.ts';
+import type { SeriesStore, StoredSeries } from './store/series-store.ts';
+import type { Beginning, StepValues } from './store/step-totals.ts';
 
 export interface OwnAnswersOptions extends HistorySources, Needs<'beginLongLoop'> {
   readonly self: NodeId;

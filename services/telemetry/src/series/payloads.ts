@@ -1,10 +1,10 @@
 /** The payloads of questions about series, and of their answers (PROTOCOL 7.12). A decoder ignores what follows its last field. */
 import { minuteMs } from '@starling/contract';
 import { limits, Reader, Writer } from '@starling/gossip/format';
-import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.js';
-import type { LabelCondition } from './label-filter.js';
-import type { Combination } from './metric-traits.js';
-import { decodeValue, encodeValue, maxCode } from './value-code.js';
+import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.ts';
+import type { LabelCondition } from './label-filter.ts';
+import type { Combination } from './metric-traits.ts';
+import { decodeValue, encodeValue, maxCode } from './value-code.ts';
 
 export const questionLimits = {
   conditions: 32,

@@ -4,8 +4,8 @@
  */
 import { filterOf, type NodeStatus, splitMetricId } from '@starling/contract';
 import { isProgram, reservedName } from '@starling/gossip';
-import { findNode } from '../members/find-node.js';
-import { programLabel } from './series.js';
+import { findNode } from '../members/find-node.ts';
+import { programLabel } from './series.ts';
 
 interface MemberQuery {
   readonly node?: string | undefined;

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { type RemovedMachine, RemovedMachines } from './removed-machines.js';
+import { type RemovedMachine, RemovedMachines } from './removed-machines.ts';
 
 it('a machine is saved with its name and the time of its stop, once it is forgotten', () => {
   let saved = (): readonly RemovedMachine[] => [];

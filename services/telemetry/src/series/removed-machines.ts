@@ -1,7 +1,7 @@
 /** Remembers the machines that have left the network for good, because their series are lacking in every chart of their time. */
 import type { NodeStatus } from '@starling/contract';
 import { BoundedMap, type EngineEvent, type NodeId } from '@starling/gossip';
-import { type State, type StateDeclaration, stored } from '../feature/state.js';
+import { type State, type StateDeclaration, stored } from '../feature/state.ts';
 
 export interface RemovedMachine {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { resample } from '../view/past/resample.js';
-import { shareOf, whole } from './coverage.js';
-import type { ValuesQuestion } from './payloads.js';
-import { firstCoverageOf, type HistorySources } from './replicated-series.js';
+import { resample } from '../view/past/resample.ts';
+import { shareOf, whole } from './coverage.ts';
+import type { ValuesQuestion } from './payloads.ts';
+import { firstCoverageOf, type HistorySources } from './replicated-series.ts';
 
 it('a replicated series covers only the time since its beginning of its first step', async () => {
   const range = { fromMs: 0, stepMs: 7_200_000, steps: 1 };

@@ -4,12 +4,12 @@
  */
 import { isTimestamp } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { FeatureContext } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import { type Coverage, wholeSpan } from './coverage.js';
-import { type Labels, matchesFilter, readFilter, splitMetricId } from './label-filter.js';
-import { LineTotals, lineNameOf } from './lines.js';
-import type { ValuesAnswer, ValuesQuestion } from './payloads.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import { type Coverage, wholeSpan } from './coverage.ts';
+import { type Labels, matchesFilter, readFilter, splitMetricId } from './label-filter.ts';
+import { LineTotals, lineNameOf } from './lines.ts';
+import type { ValuesAnswer, ValuesQuestion } from './payloads.ts';
 
 export interface HistorySources extends Needs<'history'> {
   readonly network: Pick<FeatureContext['network'], 'metrics'>;

@@ -1,8 +1,8 @@
 /** Turns the parameters of a request to the API into a question, or rejects them with the reason. */
 import { dayMs, eachSeries, rejectRequest as reject, replicaLabel, type RouteHandlers } from '@starling/contract';
 import { encodeUtf8, limits } from '@starling/gossip/format';
-import { countSteps, isFixedEnd, readQueryTime } from '../history/query-time.js';
-import { type LabelCondition, readFilter, splitMetricId } from './label-filter.js';
+import { countSteps, isFixedEnd, readQueryTime } from '../history/query-time.ts';
+import { type LabelCondition, readFilter, splitMetricId } from './label-filter.ts';
 import {
   encodeQuestion,
   type Grouping,
@@ -10,8 +10,8 @@ import {
   questionLimits,
   type SeriesQuestion,
   type ValuesQuestion,
-} from './payloads.js';
-import { minuteMs, tiers } from './store/layout.js';
+} from './payloads.ts';
+import { minuteMs, tiers } from './store/layout.ts';
 
 export type ValuesQuery = Parameters<RouteHandlers['getSeries']>[0]['query'];
 export type ListQuery = Parameters<RouteHandlers['listSeries']>[0]['query'];

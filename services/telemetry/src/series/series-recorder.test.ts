@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { applicationSource } from '../measuring/application-source.js';
-import { SeriesRecorder } from './series-recorder.js';
+import { applicationSource } from '../measuring/application-source.ts';
+import { SeriesRecorder } from './series-recorder.ts';
 
 it('an application with ever new labels takes bounded memory, and a rare counter of the machine keeps its rate', () => {
   const recorder = new SeriesRecorder();

@@ -3,9 +3,9 @@
  * from which the node's own store (series/) and the replicated history (history/) take their selections.
  */
 import { metricId } from '@starling/gossip';
-import { isOfApplication } from '../measuring/application-source.js';
-import { Increase, isFirstEvents } from '../measuring/increase.js';
-import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesReading } from './series.js';
+import { isOfApplication } from '../measuring/application-source.ts';
+import { Increase, isFirstEvents } from '../measuring/increase.ts';
+import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesReading } from './series.ts';
 
 /** A reading of a collector, or of the hook `series`. */
 interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value' | 'readAtMs' | 'isOlderThanNode'> {

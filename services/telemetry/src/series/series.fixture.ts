@@ -1,10 +1,10 @@
 /** Runs the store of one machine in virtual time, with its files in memory. */
-import { MemoryBlocks } from '../feature/block-storage.fixture.js';
-import type { BlockStorage } from '../feature/block-storage.js';
-import type { SeriesReading } from './series.js';
-import { SeriesRecorder } from './series-recorder.js';
-import { Losses } from './store/losses.js';
-import { SeriesStore } from './store/series-store.js';
+import { MemoryBlocks } from '../feature/block-storage.fixture.ts';
+import type { BlockStorage } from '../feature/block-storage.ts';
+import type { SeriesReading } from './series.ts';
+import { SeriesRecorder } from './series-recorder.ts';
+import { Losses } from './store/losses.ts';
+import { SeriesStore } from './store/series-store.ts';
 
 export const startMs = Date.UTC(2027, 0, 1);
 export const minuteMs = 60_000;

@@ -14,10 +14,10 @@ import { compareNames, type TraceResponse } from '@starling/contract';
 import { type NodeId, tracePrefixOf, type TraceStep } from '@starling/gossip';
 import { isReporter, maxReporters, traceIntervalMs, TraceParticipant } from '@starling/network/traces';
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
-import { findNode } from '../members/find-node.js';
-import { traceKind } from './record.js';
+import type { Feature, FeatureContext } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import { findNode } from '../members/find-node.ts';
+import { traceKind } from './record.ts';
 
 const settings = {
   traces: setting(

@@ -6,7 +6,7 @@ import {
   traceKindNumber,
   type TraceStep,
 } from '@starling/gossip/format';
-import type { RecordKind } from '../records/record-kind.js';
+import type { RecordKind } from '../records/record-kind.ts';
 
 export const traceKind: RecordKind<TraceStep> = {
   name: 'trace',

@@ -1,10 +1,10 @@
 /** Detects wrong clocks, and node keys that two processes use, by comparing the records that nodes publish. */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId, Now } from '@starling/gossip';
-import { ClockOffsets } from './clock-offsets.js';
-import { NetworkClock } from './network-clock.js';
-import type { NodeTable } from './node-table.js';
-import { type KeyConflict, type KeyUse, SharedKeys } from './shared-keys.js';
+import { ClockOffsets } from './clock-offsets.ts';
+import { NetworkClock } from './network-clock.ts';
+import type { NodeTable } from './node-table.ts';
+import { type KeyConflict, type KeyUse, SharedKeys } from './shared-keys.ts';
 
 export class Anomalies {
   readonly #table: NodeTable;

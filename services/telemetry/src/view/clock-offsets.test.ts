@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ClockOffsets, clockLimits } from './clock-offsets.js';
+import { ClockOffsets, clockLimits } from './clock-offsets.ts';
 
 /** Feeds these clock offsets to the detector until it can decide, and returns the wrong clocks that it reports. */
 function reportsOf(offsets: readonly number[], clocks = new ClockOffsets(), nowMs = 0) {

@@ -1,6 +1,6 @@
-import { restartsKind } from '../records/restarts.js';
+import { restartsKind } from '../records/restarts.ts';
 import { expect, it } from 'vitest';
-import { DecodedRecords } from './decoded-records.js';
+import { DecodedRecords } from './decoded-records.ts';
 
 it('shares the value of equal records, and follows each new, dropped or forgotten record', () => {
   const restarts = (atMs: number) => [{ atMs, isAfterCrash: true, isAfterBoot: false }];

@@ -1,5 +1,5 @@
 /** Decodes the records that nodes publish for features, and caches the results, because they are read every second. */
-import type { RecordKind } from '../records/record-kind.js';
+import type { RecordKind } from '../records/record-kind.ts';
 import type { NodeId } from '@starling/gossip';
 
 /**

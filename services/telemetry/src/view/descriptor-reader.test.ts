@@ -1,7 +1,7 @@
 import { encodeDescriptor } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { DescriptorReader, type ReadDescriptor } from './descriptor-reader.js';
-import { MetricRegistry } from './metric-registry.js';
+import { DescriptorReader, type ReadDescriptor } from './descriptor-reader.ts';
+import { MetricRegistry } from './metric-registry.ts';
 
 const payloadOf = (name: string, unit = '1') =>
   encodeDescriptor({

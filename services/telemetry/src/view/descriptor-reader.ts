@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { decodeDescriptor, type Descriptor, limits, Reader } from '@starling/gossip';
-import type { MetricList, MetricRegistry } from './metric-registry.js';
+import type { MetricList, MetricRegistry } from './metric-registry.ts';
 
 export interface MetricLists {
   readonly metrics: MetricList;

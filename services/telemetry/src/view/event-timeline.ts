@@ -1,6 +1,6 @@
 import { type Absence, type Labelled, type NodeStatus, timeOf, type TimelineEvent } from '@starling/contract';
-import { ClockSteps } from '../machine/clock-steps.js';
-import { describeRestart, type Restart } from '../records/restarts.js';
+import { ClockSteps } from '../machine/clock-steps.ts';
+import { describeRestart, type Restart } from '../records/restarts.ts';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
 
 export const timelineLimits = {

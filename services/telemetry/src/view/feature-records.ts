@@ -2,9 +2,9 @@
  * Gives access to the records that one node has published for features, such as its history, and decodes them on
  * demand.
  */
-import type { RecordKind } from '../records/record-kind.js';
+import type { RecordKind } from '../records/record-kind.ts';
 import type { DecodedBundle, NodeId } from '@starling/gossip';
-import type { DecodedRecords } from './decoded-records.js';
+import type { DecodedRecords } from './decoded-records.ts';
 
 const none: readonly string[] = [];
 

@@ -1,6 +1,6 @@
 import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { describeIsolation, Isolation, type Situation } from './isolation.js';
+import { describeIsolation, Isolation, type Situation } from './isolation.ts';
 
 const alone: Situation = {
   peers: 0,

@@ -1,4 +1,4 @@
-import { describeRefusal, isRefusedHere } from '../members/refusals.js';
+import { describeRefusal, isRefusedHere } from '../members/refusals.ts';
 import type { EngineEvent, Now } from '@starling/gossip';
 
 /**

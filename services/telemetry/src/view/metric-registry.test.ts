@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MetricRegistry } from './metric-registry.js';
+import { MetricRegistry } from './metric-registry.ts';
 
 const jobs = (exponent = 0) => [{ name: 'jobs', attributes: {}, unit: '1', type: 'gauge' as const, exponent }];
 

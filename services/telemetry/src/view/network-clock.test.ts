@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { NetworkClock } from './network-clock.js';
+import { NetworkClock } from './network-clock.ts';
 
 const minuteMs = 60_000;
 

@@ -14,9 +14,9 @@ import type {
   RecordResponse,
   TimelineEvent,
 } from '@starling/contract';
-import type { RecordKind } from '../records/record-kind.js';
+import type { RecordKind } from '../records/record-kind.ts';
 import type { NodeId } from '@starling/gossip';
-import type { Incident } from '../history/format/recap.js';
+import type { Incident } from '../history/format/recap.ts';
 
 /** Equal steps; all times are Unix times. */
 export interface TimeRange {

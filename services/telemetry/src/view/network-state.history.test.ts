@@ -1,11 +1,11 @@
 import type { MetricDefinition } from '@starling/gossip';
 import type { Finding } from '@starling/contract';
-import { findingOf } from '../../../../test/support/findings.js';
-import { type Incident, type Recap, recapKind, type RecapSeries } from '../history/format/recap.js';
+import { findingOf } from '../../../../test/support/findings.ts';
+import { type Incident, type Recap, recapKind, type RecapSeries } from '../history/format/recap.ts';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { incrementKind } from '../history/increment.js';
+import { incrementKind } from '../history/increment.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
+import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.ts';
 import { networkEvents } from '@starling/monitor/network-incidents';
 
 const cpu: MetricDefinition = {

@@ -1,13 +1,13 @@
 import type { Descriptor, MetricDefinition, NodeId } from '@starling/gossip';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { NodeChange } from './network-reader.js';
-import type { MergedRecords } from '../../../../test/support/fake-core.js';
+import type { NodeChange } from './network-reader.ts';
+import type { MergedRecords } from '../../../../test/support/fake-core.ts';
 import {
   createView,
   other as first,
   third as second,
   type ViewFixture,
-} from '../../../../test/support/network-view.js';
+} from '../../../../test/support/network-view.ts';
 
 const usage = (device: string): MetricDefinition => ({
   name: 'usage',

@@ -1,8 +1,8 @@
 import type { Descriptor, EngineEvent } from '@starling/gossip';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
-import { isolationGraceMs } from './isolation.js';
-import { keyConflictWindowMs, raiseTimeoutMs } from './shared-keys.js';
+import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.ts';
+import { isolationGraceMs } from './isolation.ts';
+import { keyConflictWindowMs, raiseTimeoutMs } from './shared-keys.ts';
 
 const descriptor: Descriptor = {
   name: 'plover',

@@ -1,10 +1,10 @@
 import { type CredentialFacts, type Descriptor, type EngineEvent, type NodeId, kinds, limits } from '@starling/gossip';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { MergedRecords } from '../../../../test/support/fake-core.js';
-import { createView, other, self, third, type ViewFixture } from '../../../../test/support/network-view.js';
-import type { ChangeListener } from './network-reader.js';
-import { clockLimits } from './clock-offsets.js';
-import { timelineLimits } from './event-timeline.js';
+import type { MergedRecords } from '../../../../test/support/fake-core.ts';
+import { createView, other, self, third, type ViewFixture } from '../../../../test/support/network-view.ts';
+import type { ChangeListener } from './network-reader.ts';
+import { clockLimits } from './clock-offsets.ts';
+import { timelineLimits } from './event-timeline.ts';
 
 const descriptor: Descriptor = {
   name: 'plover',

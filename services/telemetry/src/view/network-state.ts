@@ -13,9 +13,9 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
-import type { Recap } from '../history/format/recap.js';
-import type { Condition } from '../records/conditions.js';
-import type { RecordKind } from '../records/record-kind.js';
+import type { Recap } from '../history/format/recap.ts';
+import type { Condition } from '../records/conditions.ts';
+import type { RecordKind } from '../records/record-kind.ts';
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
 import { type BundleReference, decodeBundleReferences, kinds } from '@starling/gossip/format';
 import type {
@@ -26,16 +26,16 @@ import type {
   NetworkReader,
   NodeProof,
   TimeRange,
-} from './network-reader.js';
-import { proofOf } from './node-proof.js';
-import type { NodeRecord } from './node-record.js';
-import { NodeTable } from './node-table.js';
-import type { LongRecapReader } from './past/long-past.js';
-import { NetworkPast, type SharedPast } from './past/network-past.js';
-import { NodeHistory } from './past/node-history.js';
-import { nodesOfRemovedPods } from './removed-pods.js';
-import type { NetworkStateOptions } from './view-options.js';
-import { ViewUpdater } from './view-updater.js';
+} from './network-reader.ts';
+import { proofOf } from './node-proof.ts';
+import type { NodeRecord } from './node-record.ts';
+import { NodeTable } from './node-table.ts';
+import type { LongRecapReader } from './past/long-past.ts';
+import { NetworkPast, type SharedPast } from './past/network-past.ts';
+import { NodeHistory } from './past/node-history.ts';
+import { nodesOfRemovedPods } from './removed-pods.ts';
+import type { NetworkStateOptions } from './view-options.ts';
+import { ViewUpdater } from './view-updater.ts';
 
 export type { NetworkStateOptions };
 

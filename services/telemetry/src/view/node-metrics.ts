@@ -18,11 +18,11 @@ import {
   toHex,
   viewDigestBytes,
 } from '@starling/gossip';
-import type { ReadDescriptor } from './descriptor-reader.js';
-import type { MetricList } from './metric-registry.js';
-import type { NodeSources } from './node-sources.js';
-import { DelayedCounters } from './past/delayed-counters.js';
-import type { RecentSamples } from './past/recent-samples.js';
+import type { ReadDescriptor } from './descriptor-reader.ts';
+import type { MetricList } from './metric-registry.ts';
+import type { NodeSources } from './node-sources.ts';
+import { DelayedCounters } from './past/delayed-counters.ts';
+import type { RecentSamples } from './past/recent-samples.ts';
 
 /**
  * How many versions of a node's list of metrics are kept. Published values can be decoded only with the list that they

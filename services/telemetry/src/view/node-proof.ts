@@ -1,7 +1,7 @@
 /** Returns a node's signed messages and its credential, with which a third party can verify its data. */
 import type { Now } from '@starling/gossip';
-import type { NodeProof } from './network-reader.js';
-import { type NodeRecord, seconds } from './node-record.js';
+import type { NodeProof } from './network-reader.ts';
+import { type NodeRecord, seconds } from './node-record.ts';
 
 export function proofOf(node: NodeRecord, now: Now): NodeProof {
   const { credential, equivocation } = node;

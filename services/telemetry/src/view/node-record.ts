@@ -1,6 +1,6 @@
 import type { Absence, CertificateInfo, ConditionInfo, NodeDetail, NodeStatus, NodeSummary } from '@starling/contract';
-import type { Condition } from '../records/conditions.js';
-import { type Restart, restartsKind } from '../records/restarts.js';
+import type { Condition } from '../records/conditions.ts';
+import { type Restart, restartsKind } from '../records/restarts.ts';
 import {
   aliveForMs,
   type CredentialFacts,
@@ -15,10 +15,10 @@ import {
   type StoredBundle,
   toHex,
 } from '@starling/gossip';
-import { FeatureRecords } from './feature-records.js';
-import { NodeMetrics } from './node-metrics.js';
-import type { NodeSources } from './node-sources.js';
-import { maxCalmGapMs, maxIdleGapMs } from './past/resample.js';
+import { FeatureRecords } from './feature-records.ts';
+import { NodeMetrics } from './node-metrics.ts';
+import type { NodeSources } from './node-sources.ts';
+import { maxCalmGapMs, maxIdleGapMs } from './past/resample.ts';
 
 /** The metric that says how long a node's process has been running. */
 const uptimeMetric = 'process.uptime';

@@ -2,10 +2,10 @@
  * The registries and caches that all `NodeRecord` objects share. Sharing saves memory, since there may be 10,000 nodes.
  */
 import type { NodeId, StoredBundle } from '@starling/gossip';
-import type { KnownKind } from '../records/record-kind.js';
-import { DecodedRecords } from './decoded-records.js';
-import { DescriptorReader } from './descriptor-reader.js';
-import { MetricRegistry } from './metric-registry.js';
+import type { KnownKind } from '../records/record-kind.ts';
+import { DecodedRecords } from './decoded-records.ts';
+import { DescriptorReader } from './descriptor-reader.ts';
+import { MetricRegistry } from './metric-registry.ts';
 
 export class NodeSources {
   readonly metrics = new MetricRegistry();

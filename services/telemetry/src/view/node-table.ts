@@ -1,12 +1,12 @@
 /** The nodes that this node knows, their timeline, and the listeners for their changes. */
 import type { Absence } from '@starling/contract';
 import { limits, type NodeId, type Now, type StoredBundle } from '@starling/gossip';
-import type { ChangeListener, NodeChange } from './network-reader.js';
-import { EventTimeline } from './event-timeline.js';
-import type { MetricRegistry } from './metric-registry.js';
-import { NodeRecord } from './node-record.js';
-import { NodeSources } from './node-sources.js';
-import type { NetworkStateOptions } from './view-options.js';
+import type { ChangeListener, NodeChange } from './network-reader.ts';
+import { EventTimeline } from './event-timeline.ts';
+import type { MetricRegistry } from './metric-registry.ts';
+import { NodeRecord } from './node-record.ts';
+import { NodeSources } from './node-sources.ts';
+import type { NetworkStateOptions } from './view-options.ts';
 
 /**
  * The label with a node's pod uid, which the Helm chart sets. The pod's name would not do, since its successor may have

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PeerList } from './peer-list.js';
+import { PeerList } from './peer-list.ts';
 
 it('distinguishes a round trip below one millisecond from one that was not measured', () => {
   const now = { monotonicMs: 0, wallMs: 0 };

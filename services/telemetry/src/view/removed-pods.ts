@@ -1,8 +1,8 @@
 /** Finds the absent nodes whose pods Kubernetes has removed on purpose. */
 import type { Absence } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { NodeRecord } from './node-record.js';
-import type { NodeTable } from './node-table.js';
+import type { NodeRecord } from './node-record.ts';
+import type { NodeTable } from './node-table.ts';
 
 /** Kubernetes' reasons for a pod's absence which mean that this pod will never return. */
 const removalReasons: ReadonlySet<Absence['reason'] | undefined> = new Set(['scaled-down', 'updated', 'deleted']);

@@ -1,8 +1,8 @@
 import type { Absence } from '@starling/contract';
 import type { ConnectionId, NodeId, Now, StoredBundle } from '@starling/gossip';
 import type { ConnectionStatistics } from '@starling/network';
-import type { KeyUse } from './shared-keys.js';
-import type { KnownKind } from '../records/record-kind.js';
+import type { KeyUse } from './shared-keys.ts';
+import type { KnownKind } from '../records/record-kind.ts';
 
 export interface NetworkStateOptions {
   readonly self: NodeId;

@@ -1,7 +1,7 @@
 /** Updates this node's picture of the network from the events of the gossip engine. */
 import { type Absence, type Agreement } from '@starling/contract';
-import { type Condition, conditionsKind } from '../records/conditions.js';
-import { isDecodable, type RecordKind } from '../records/record-kind.js';
+import { type Condition, conditionsKind } from '../records/conditions.ts';
+import { isDecodable, type RecordKind } from '../records/record-kind.ts';
 import {
   ageOfSlowSample,
   type Bundle,
@@ -12,14 +12,14 @@ import {
   type Now,
   type RejectionReason,
 } from '@starling/gossip';
-import { Anomalies } from './anomalies.js';
-import { printableReason } from './event-timeline.js';
-import { describeIsolation, Isolation } from './isolation.js';
-import type { NodeRecord } from './node-record.js';
-import { type NodeTable, podUidLabel } from './node-table.js';
-import type { NetworkPast } from './past/network-past.js';
-import type { SampleContext } from './past/recent-samples.js';
-import { PeerList } from './peer-list.js';
+import { Anomalies } from './anomalies.ts';
+import { printableReason } from './event-timeline.ts';
+import { describeIsolation, Isolation } from './isolation.ts';
+import type { NodeRecord } from './node-record.ts';
+import { type NodeTable, podUidLabel } from './node-table.ts';
+import type { NetworkPast } from './past/network-past.ts';
+import type { SampleContext } from './past/recent-samples.ts';
+import { PeerList } from './peer-list.ts';
 
 /**
  * The reasons for rejecting a record that are left out of the timeline. They are either normal (PROTOCOL 5), or already

@@ -1,8 +1,8 @@
 /** The faults and the ordinary work of a cluster. A target is a workload, unless the act says otherwise. */
-import { MadeUpCluster, type PodFault } from '../../rig/cluster.js';
-import type { ServiceFault } from '../../rig/pod-network.js';
-import type { Act } from '../acts.js';
-import type { System } from '../system.js';
+import { MadeUpCluster, type PodFault } from '../../rig/cluster.ts';
+import type { ServiceFault } from '../../rig/pod-network.ts';
+import type { Act } from '../acts.ts';
+import type { System } from '../system.ts';
 
 type Begin = (cluster: MadeUpCluster, target: string, system: System) => (() => unknown) | undefined;
 

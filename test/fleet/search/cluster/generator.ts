@@ -1,10 +1,10 @@
 /** Turns a seed into a scenario on Kubernetes: a cluster, its standing faults, ordinary work, and up to two real faults. */
-import { Dice } from '../dice.js';
-import { limits } from '../judge.js';
-import { logPartShares } from '../logs.js';
-import type { Scenario, Step } from '../scenario.js';
-import type { Part, System } from '../system.js';
-import { clusterPartShares, clusterSystemOf, cronJob, usersOf } from './system.js';
+import { Dice } from '../dice.ts';
+import { limits } from '../judge.ts';
+import { logPartShares } from '../logs.ts';
+import type { Scenario, Step } from '../scenario.ts';
+import type { Part, System } from '../system.ts';
+import { clusterPartShares, clusterSystemOf, cronJob, usersOf } from './system.ts';
 
 const backEnds = ['shop/checkout', 'shop/catalog', 'shop/cart', 'shop/pay', 'shop/db'];
 

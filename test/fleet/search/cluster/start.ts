@@ -1,9 +1,9 @@
 /** Starts the fleet of a cluster of the search. */
-import { MadeUpCluster } from '../../rig/cluster.js';
-import type { Fleet, FleetSpec } from '../../rig/fleet.js';
-import { writePodLogs } from '../logs.js';
-import type { System } from '../system.js';
-import { cronJob, dnsWorkload, workloadsOf } from './system.js';
+import { MadeUpCluster } from '../../rig/cluster.ts';
+import type { Fleet, FleetSpec } from '../../rig/fleet.ts';
+import { writePodLogs } from '../logs.ts';
+import type { System } from '../system.ts';
+import { cronJob, dnsWorkload, workloadsOf } from './system.ts';
 
 /** Starts the cluster without a warm-up. The seed also decides on which machines the pods run. */
 export async function startCluster({ parts, hosts }: System, seed: number, adapt?: FleetSpec['adapt']): Promise<Fleet> {

@@ -1,7 +1,7 @@
 /** The clusters that the search tries: a shop of six workloads on three or four machines, with any choice of optional parts. */
-import type { Workload } from '../../rig/cluster.js';
-import { controller } from '../../rig/ingress.js';
-import type { Part, System } from '../system.js';
+import type { Workload } from '../../rig/cluster.ts';
+import { controller } from '../../rig/ingress.ts';
+import type { Part, System } from '../system.ts';
 
 /** Each optional part, with the share of clusters that have the part. */
 export const clusterPartShares = {

@@ -1,9 +1,9 @@
 /** The truth about requests in a made-up cluster. A workload and its Service are one defect, such as `shop/pay`. */
-import { MadeUpCluster, type Pod, type Workload } from '../../rig/cluster.js';
-import type { Fleet } from '../../rig/fleet.js';
-import { controller } from '../../rig/ingress.js';
-import { allOf, anyOf, failure, type Outcome, served } from '../../rig/visitors.js';
-import { dnsWorkload, usersOf } from './system.js';
+import { MadeUpCluster, type Pod, type Workload } from '../../rig/cluster.ts';
+import type { Fleet } from '../../rig/fleet.ts';
+import { controller } from '../../rig/ingress.ts';
+import { allOf, anyOf, failure, type Outcome, served } from '../../rig/visitors.ts';
+import { dnsWorkload, usersOf } from './system.ts';
 
 /** Returns the outcome for the users of each workload, and for the workload itself, whose optional calls count too. */
 export function outcomesInCluster(fleet: Fleet): ReadonlyMap<string, Outcome> {

@@ -1,12 +1,12 @@
 /** The acts of the runs that disturb the monitor. An act whose host is gone, or has not joined, does nothing. */
-import type { Machine } from '../../rig/machine.js';
-import { textFileFolder } from '../../rig/node.js';
-import { toMs } from '../../rig/time.js';
-import { gossipPort } from '../../rig/transport.js';
-import type { Setting } from './history.js';
-import { requestSetting } from './owner.js';
-import type { Step } from './scenario.js';
-import { lineOfValue, silencedSite, valuesFile, type World } from './world.js';
+import type { Machine } from '../../rig/machine.ts';
+import { textFileFolder } from '../../rig/node.ts';
+import { toMs } from '../../rig/time.ts';
+import { gossipPort } from '../../rig/transport.ts';
+import type { Setting } from './history.ts';
+import { requestSetting } from './owner.ts';
+import type { Step } from './scenario.ts';
+import { lineOfValue, silencedSite, valuesFile, type World } from './world.ts';
 
 type Undo = () => unknown;
 /** Returns the function that ends the act, if the act can end. */

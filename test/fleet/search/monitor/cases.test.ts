@@ -1,8 +1,8 @@
 /** Scenarios in which `npm run search -- --monitor` has found a lost or a false message. */
 import { expect, it } from 'vitest';
-import { monitorScenarioOf } from './generator.js';
-import { judge } from './judge.js';
-import { play, type Scenario } from './scenario.js';
+import { monitorScenarioOf } from './generator.ts';
+import { judge } from './judge.ts';
+import { play, type Scenario } from './scenario.ts';
 
 async function expectNoViolation(scenario: Scenario): Promise<void> {
   expect(judge(await play(scenario)).violations).toEqual([]);

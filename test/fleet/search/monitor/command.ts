@@ -1,9 +1,9 @@
 /** `npm run search -- --monitor`: plays the seeds, and prints the violations and the scores. */
 import { writeFileSync } from 'node:fs';
-import { monitorScenarioOf } from './generator.js';
-import type { History } from './history.js';
-import { judge, properties, type Property, type Verdict } from './judge.js';
-import { play, type Scenario } from './scenario.js';
+import { monitorScenarioOf } from './generator.ts';
+import type { History } from './history.ts';
+import { judge, properties, type Property, type Verdict } from './judge.ts';
+import { play, type Scenario } from './scenario.ts';
 
 /** Returns the steps, the accepted settings and the reports, in the order of time. */
 function describeRun({ senders, sampleSeconds, steps }: Scenario, { settings, reports }: History): string {

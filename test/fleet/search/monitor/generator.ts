@@ -2,11 +2,11 @@
  * Turns a seed into a story. The hosts are disturbed one after the other, so that some node can always speak. Receivers
  * break, rights are withdrawn, faults begin and end, and the owner works, all at the same time as these disturbances.
  */
-import { Dice } from '../dice.js';
-import type { ActName } from './acts.js';
-import { limits } from './judge.js';
-import type { Scenario, Step } from './scenario.js';
-import { firstHosts, lastingSite, receivers, silencedSite } from './world.js';
+import { Dice } from '../dice.ts';
+import type { ActName } from './acts.ts';
+import { limits } from './judge.ts';
+import type { Scenario, Step } from './scenario.ts';
+import { firstHosts, lastingSite, receivers, silencedSite } from './world.ts';
 
 /** No further disturbance of a host begins after this second. */
 const busySeconds = 200;

@@ -1,7 +1,7 @@
 /** Each judge of the runs that disturb the monitor accepts a right history, and rejects a wrong history. */
 import { describe, expect, it } from 'vitest';
-import type { Fault, FinalView, History, Moment, NodeState, Report, Setting } from './history.js';
-import { judge, type Property } from './judge.js';
+import type { Fault, FinalView, History, Moment, NodeState, Report, Setting } from './history.ts';
+import { judge, type Property } from './judge.ts';
 
 const hosts = ['host-1', 'host-2'];
 const receivers = ['chat', 'pager'];

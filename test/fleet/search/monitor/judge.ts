@@ -10,7 +10,7 @@ import {
   type NodeState,
   type Report,
   type Setting,
-} from './history.js';
+} from './history.ts';
 
 export const limits = {
   /** A sender must have noticed a fault that it could see for this long. A check needs up to 75 s. */

@@ -1,14 +1,14 @@
 /** What the owner sets during a run, and what the nodes still know of it at the end. */
 import { ProblemError } from '@starling/contract';
 import { addCheck, readPolicy } from '@starling/monitor/policy';
-import type { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.js';
-import { signPolicy } from '../../../../services/cli/src/policy/applying.js';
-import { signedPolicy } from '../../../../services/cli/src/policy/editing.js';
-import { cluster } from '../../../protocol/simulator/src/toy-crypto.js';
-import type { ApiRequest, Fleet } from '../../rig/fleet.js';
-import { epochMs } from '../../rig/time.js';
-import type { FinalView, Setting } from './history.js';
-import { healthyUrl, lastingSite, silencedSite, type World } from './world.js';
+import type { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.ts';
+import { signPolicy } from '../../../../services/cli/src/policy/applying.ts';
+import { signedPolicy } from '../../../../services/cli/src/policy/editing.ts';
+import { cluster } from '../../../protocol/simulator/src/toy-crypto.ts';
+import type { ApiRequest, Fleet } from '../../rig/fleet.ts';
+import { epochMs } from '../../rig/time.ts';
+import type { FinalView, Setting } from './history.ts';
+import { healthyUrl, lastingSite, silencedSite, type World } from './world.ts';
 
 /** Resolves to the name of the setting once the node has accepted it, or to null if there was nothing to set. */
 type Request = (fleet: Fleet, from: string, at: number) => Promise<string | null>;

@@ -1,11 +1,11 @@
 /** Plays a story in which Starling itself is disturbed, and records what the judges need. */
-import type { Fleet } from '../../rig/fleet.js';
-import type { Delivery, WebhookBody } from '../../rig/receivers.js';
-import { type ActName, acts } from './acts.js';
-import { type FinalView, type History, type Moment, momentSeconds, type Report } from './history.js';
-import { limits } from './judge.js';
-import { askedOf, finalViewOf, silenceQuery } from './owner.js';
-import { firstHosts, receivers, secondsOf, World } from './world.js';
+import type { Fleet } from '../../rig/fleet.ts';
+import type { Delivery, WebhookBody } from '../../rig/receivers.ts';
+import { type ActName, acts } from './acts.ts';
+import { type FinalView, type History, type Moment, momentSeconds, type Report } from './history.ts';
+import { limits } from './judge.ts';
+import { askedOf, finalViewOf, silenceQuery } from './owner.ts';
+import { firstHosts, receivers, secondsOf, World } from './world.ts';
 
 /** All times of a scenario are in seconds, and count from the end of the warm-up. */
 export interface Step {

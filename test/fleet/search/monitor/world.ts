@@ -1,11 +1,11 @@
 /** The fleet of a run that disturbs the monitor: three hosts, two webhooks, and sites on a machine without a node. */
-import { Fleet } from '../../rig/fleet.js';
-import type { Machine, MachineSpec } from '../../rig/machine.js';
-import { textFileFolder } from '../../rig/node.js';
-import { epochMs, toMs } from '../../rig/time.js';
-import { gossipPort } from '../../rig/transport.js';
-import type { Fault, Moment, NodeState, Setting } from './history.js';
-import type { Scenario } from './scenario.js';
+import { Fleet } from '../../rig/fleet.ts';
+import type { Machine, MachineSpec } from '../../rig/machine.ts';
+import { textFileFolder } from '../../rig/node.ts';
+import { epochMs, toMs } from '../../rig/time.ts';
+import { gossipPort } from '../../rig/transport.ts';
+import type { Fault, Moment, NodeState, Setting } from './history.ts';
+import type { Scenario } from './scenario.ts';
 
 export const firstHosts = ['host-1', 'host-2', 'host-3'] as const;
 export const receivers = ['chat.example', 'pager.example'] as const;

@@ -1,11 +1,11 @@
 /** The faults that spare the front page, and the harmless acts that show in the counts of a router. */
-import type { Fleet } from '../../rig/fleet.js';
-import type { SiteTraffic } from '../../rig/router.js';
-import type { Service } from '../../rig/service.js';
-import type { Act } from '../acts.js';
-import type { System } from '../system.js';
-import { Browsing, type PageFault } from './browsing.js';
-import { harmedPages, type Page } from './pages.js';
+import type { Fleet } from '../../rig/fleet.ts';
+import type { SiteTraffic } from '../../rig/router.ts';
+import type { Service } from '../../rig/service.ts';
+import type { Act } from '../acts.ts';
+import type { System } from '../system.ts';
+import { Browsing, type PageFault } from './browsing.ts';
+import { harmedPages, type Page } from './pages.ts';
 
 function serviceOf(fleet: Fleet, id: string): Service {
   const [host = '', name = ''] = id.split('/');

@@ -1,11 +1,11 @@
 /** Visitors who browse the pages of the shop through a router that counts them, and the truth about what they get. */
-import type { Fleet } from '../../rig/fleet.js';
-import type { Machine } from '../../rig/machine.js';
-import { type Answer, countRequests, type SiteTraffic } from '../../rig/router.js';
-import type { Service } from '../../rig/service.js';
-import { allOf, failure, idOf, type Outcome, outcomeOf } from '../../rig/visitors.js';
-import type { Visit } from './figures.js';
-import { deadPathShare, type Page, pageShares, routerOf, shareOfPages, visitsPerSecondOf } from './pages.js';
+import type { Fleet } from '../../rig/fleet.ts';
+import type { Machine } from '../../rig/machine.ts';
+import { type Answer, countRequests, type SiteTraffic } from '../../rig/router.ts';
+import type { Service } from '../../rig/service.ts';
+import { allOf, failure, idOf, type Outcome, outcomeOf } from '../../rig/visitors.ts';
+import type { Visit } from './figures.ts';
+import { deadPathShare, type Page, pageShares, routerOf, shareOfPages, visitsPerSecondOf } from './pages.ts';
 
 /** A fault that spares the front page, and so every probe. */
 export interface PageFault {

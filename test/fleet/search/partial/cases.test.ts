@@ -1,6 +1,6 @@
 /** Wrong answers that `npm run search -- --partial` has found. In each system, the shop has a typed check. */
 import { expect, it } from 'vitest';
-import { expectRightAnswers } from '../expect.js';
+import { expectRightAnswers } from '../expect.ts';
 
 it('the check of a public name gets the changes behind its router, and its failing requests are no second message', async () => {
   const steps = [{ at: 60, act: 'bad-release', on: 'all' }] as const;

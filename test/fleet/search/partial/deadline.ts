@@ -1,6 +1,6 @@
 /** When harm to some of the browsing visitors must be told. */
-import type { Run } from '../scenario.js';
-import { deadPathShare } from './pages.js';
+import type { Run } from '../scenario.ts';
+import { deadPathShare } from './pages.ts';
 
 export const countedLimits = {
   /** No count can prove a fault that has harmed only a few requests, so the time runs from this request on. */

@@ -1,7 +1,7 @@
 /** Compares the uptime of the shop, and the durations and shares of its failing requests, with what its visitors got. */
 import { factsOf, groupBy, type IncidentInfo } from '@starling/contract';
-import type { Fleet } from '../../rig/fleet.js';
-import { epochMs } from '../../rig/time.js';
+import type { Fleet } from '../../rig/fleet.ts';
+import { epochMs } from '../../rig/time.ts';
 
 export interface Visit {
   /** On the fleet's clock. */

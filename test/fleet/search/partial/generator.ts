@@ -1,10 +1,10 @@
 /** Turns a seed into a shop with browsing visitors, harmless acts, and at most one fault, which mostly spares the front page. */
-import { Dice } from '../dice.js';
-import { limits } from '../judge.js';
-import type { Scenario, Step } from '../scenario.js';
-import { type Part, type System, systemOf } from '../system.js';
-import { countedLimits } from './deadline.js';
-import { harmedPages, shareOfPages, visitsPerSecondOf } from './pages.js';
+import { Dice } from '../dice.ts';
+import { limits } from '../judge.ts';
+import type { Scenario, Step } from '../scenario.ts';
+import { type Part, type System, systemOf } from '../system.ts';
+import { countedLimits } from './deadline.ts';
+import { harmedPages, shareOfPages, visitsPerSecondOf } from './pages.ts';
 
 const partShares = { files: 1, entrances: 0.6, 'dead-path': 0.2, 'short-connections': 0.3, pooler: 0.2 } as const;
 const replicas = ['host-2/app', 'host-3/app'];

@@ -1,8 +1,8 @@
 /** The judge must notice wrong answers about harm to some visitors. These runs are written by hand, and start no fleet. */
 import { expect, it } from 'vitest';
-import { judge, type Verdict } from '../judge.js';
-import type { Step } from '../scenario.js';
-import { type Part, systemOf } from '../system.js';
+import { judge, type Verdict } from '../judge.ts';
+import type { Step } from '../scenario.ts';
+import { type Part, systemOf } from '../system.ts';
 
 const endMs = 1_200_000;
 const failing = 'Warning: requests to shop.example on host-1 are failing: 8 % with a server error';

@@ -8,20 +8,20 @@ import type { Findings } from '@starling/monitor/core/findings/findings';
 import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
 import type { RunningFeature } from '@starling/monitor/core/feature/feature';
 import { nodeFeatures } from '@starling/monitor/node-features';
-import { withdrawalsKind } from '../../../../services/monitor/src/core/rules/withdrawals.js';
-import type { Graph } from '../../../../services/monitor/src/core/causes/graph.js';
+import { withdrawalsKind } from '../../../../services/monitor/src/core/rules/withdrawals.ts';
+import type { Graph } from '../../../../services/monitor/src/core/causes/graph.ts';
 import {
   type GraphPart,
   type Need,
   parseSubject,
   type SubjectId,
-} from '../../../../services/monitor/src/core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../../../services/monitor/src/core/findings/finder.js';
-import type { RecordKind } from '../../../../services/telemetry/src/records/record-kind.js';
-import { workloadsKind } from '../../../../services/monitor/src/records/kubernetes/workloads-record.js';
-import { silencesKind } from '../../../../services/monitor/src/alerting/silences/record.js';
-import { play, type Run, type Scenario } from '../scenario.js';
-import { SearchSwitch } from './switch.js';
+} from '../../../../services/monitor/src/core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../../../services/monitor/src/core/findings/finder.ts';
+import type { RecordKind } from '../../../../services/telemetry/src/records/record-kind.ts';
+import { workloadsKind } from '../../../../services/monitor/src/records/kubernetes/workloads-record.ts';
+import { silencesKind } from '../../../../services/monitor/src/alerting/silences/record.ts';
+import { play, type Run, type Scenario } from '../scenario.ts';
+import { SearchSwitch } from './switch.ts';
 
 export interface RecordedSubject {
   readonly needs: readonly Need[];

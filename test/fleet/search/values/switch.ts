@@ -1,15 +1,15 @@
 /** All named exceptions of the logic of causes and messages, and the switch with which the search turns them off. */
-import { riskExceptions } from '../../../../services/monitor/src/core/causes/at-risk.js';
-import { blameExceptions } from '../../../../services/monitor/src/core/causes/blame.js';
-import { timeExceptions } from '../../../../services/monitor/src/core/causes/evidence.js';
-import { groupingExceptions } from '../../../../services/monitor/src/core/causes/grouping.js';
-import { harmExceptions } from '../../../../services/monitor/src/core/causes/harm.js';
-import { objectionExceptions } from '../../../../services/monitor/src/core/causes/objections.js';
-import { spreadExceptions } from '../../../../services/monitor/src/core/causes/spread.js';
-import * as tracker from '../../../../services/monitor/src/core/incidents/exceptions.js';
-import * as notifier from '../../../../services/monitor/src/alerting/notifications/exceptions.js';
-import type { ExceptionSwitch, NamedException } from '../../../../services/monitor/src/core/findings/exceptions.js';
-import { silenceExceptions } from '../../../../services/monitor/src/alerting/silences/exceptions.js';
+import { riskExceptions } from '../../../../services/monitor/src/core/causes/at-risk.ts';
+import { blameExceptions } from '../../../../services/monitor/src/core/causes/blame.ts';
+import { timeExceptions } from '../../../../services/monitor/src/core/causes/evidence.ts';
+import { groupingExceptions } from '../../../../services/monitor/src/core/causes/grouping.ts';
+import { harmExceptions } from '../../../../services/monitor/src/core/causes/harm.ts';
+import { objectionExceptions } from '../../../../services/monitor/src/core/causes/objections.ts';
+import { spreadExceptions } from '../../../../services/monitor/src/core/causes/spread.ts';
+import * as tracker from '../../../../services/monitor/src/core/incidents/exceptions.ts';
+import * as notifier from '../../../../services/monitor/src/alerting/notifications/exceptions.ts';
+import type { ExceptionSwitch, NamedException } from '../../../../services/monitor/src/core/findings/exceptions.ts';
+import { silenceExceptions } from '../../../../services/monitor/src/alerting/silences/exceptions.ts';
 
 export const namedExceptions: readonly NamedException[] = [
   ...timeExceptions,

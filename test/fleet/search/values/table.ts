@@ -1,5 +1,5 @@
 /** Prints the value of each exception (docs/develop/search.md). */
-import type { Difference, SeedValues, Trial } from './values.js';
+import type { Difference, SeedValues, Trial } from './values.ts';
 
 const maxListedSeeds = 6;
 

@@ -1,13 +1,13 @@
 /** Measures what each exception is worth: what the chat gets, and what the judge finds, when the exception is off. */
 import { join } from 'node:path';
-import { readChat } from '../chat.js';
-import { judge, type Property } from '../judge.js';
-import { play, type Run, type Scenario } from '../scenario.js';
-import { describeRun } from '../shrink.js';
-import { record, type Recording } from './recording.js';
-import { replay } from './replay.js';
-import { stored } from './store.js';
-import { SearchSwitch } from './switch.js';
+import { readChat } from '../chat.ts';
+import { judge, type Property } from '../judge.ts';
+import { play, type Run, type Scenario } from '../scenario.ts';
+import { describeRun } from '../shrink.ts';
+import { record, type Recording } from './recording.ts';
+import { replay } from './replay.ts';
+import { stored } from './store.ts';
+import { SearchSwitch } from './switch.ts';
 
 /** One row of the table: the exceptions that are switched off together. */
 export interface Trial {

@@ -52,8 +52,8 @@ fetch_programs() {
 # Writes an archive of the files that the last stages of the Dockerfile take from the build of the product.
 product_files() (
   cd "$product"
-  tar -c package.json services/{cli,node,gateway}/{package.json,dist/bundle*} services/cli/{setup.mjs,bin,packaging} \
-    services/runtime/dist/open-files.js ui/dist node_modules/@matrixai/quic-linux-x64
+  tar -c package.json services/{cli,node,gateway}/{package.json,dist/bundle*} services/cli/{bin,packaging} \
+    ui/dist node_modules/@matrixai/quic-linux-x64
 )
 
 # save_reports FOLDER: saves the Markdown report of each incident. The rig's function `starling` runs the command line.

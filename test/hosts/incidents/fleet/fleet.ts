@@ -8,14 +8,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Finding, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
 import { it, onTestFinished } from 'vitest';
-import { writeLeaf } from '../../../processes/integration/node-process.js';
-import type { ReceivedNotification } from '../../../processes/integration/notification-server.js';
-import { createTestAuthority, type TestAuthority } from '../../../support/authority.js';
-import { eventually } from '../../../support/eventually.js';
-import { sendRequest } from '../../../support/http-response.js';
-import { diskPath, Host } from './host.js';
-import { canMakeNamespaces, hangMs, Namespace, nextEvent } from './namespace.js';
-import { expectInPast } from './past.js';
+import { writeLeaf } from '../../../processes/integration/node-process.ts';
+import type { ReceivedNotification } from '../../../processes/integration/notification-server.ts';
+import { createTestAuthority, type TestAuthority } from '../../../support/authority.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { sendRequest } from '../../../support/http-response.ts';
+import { diskPath, Host } from './host.ts';
+import { canMakeNamespaces, hangMs, Namespace, nextEvent } from './namespace.ts';
+import { expectInPast } from './past.ts';
 
 export interface FleetOptions {
   /** The first half are in `zone-a`, the others in `zone-b`. Hosts 1 and 2 are the seeds. */

@@ -4,10 +4,10 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
-import { nodeProgram, writeLeaf } from '../../../processes/integration/node-process.js';
-import type { LeafOptions, TestAuthority } from '../../../support/authority.js';
-import { eventually } from '../../../support/eventually.js';
-import { Namespace, nextEvent } from './namespace.js';
+import { nodeProgram, writeLeaf } from '../../../processes/integration/node-process.ts';
+import type { LeafOptions, TestAuthority } from '../../../support/authority.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { Namespace, nextEvent } from './namespace.ts';
 
 export interface HostOptions {
   readonly name: string;

@@ -6,11 +6,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paths, type PeersResponse } from '@starling/contract';
-import { writeLeaf } from '../../../processes/integration/node-process.js';
-import { createTestAuthority, type TestAuthority } from '../../../support/authority.js';
-import { rulesOnSharedMachine } from './fleet.js';
-import { Host } from './host.js';
-import { Namespace } from './namespace.js';
+import { writeLeaf } from '../../../processes/integration/node-process.ts';
+import { createTestAuthority, type TestAuthority } from '../../../support/authority.ts';
+import { rulesOnSharedMachine } from './fleet.ts';
+import { Host } from './host.ts';
+import { Namespace } from './namespace.ts';
 
 /** A bridge with the addresses `RANGE.1` to `RANGE.253`, whose gateway is `RANGE.254`. */
 export interface Segment {

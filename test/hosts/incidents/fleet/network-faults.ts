@@ -1,7 +1,7 @@
 /** Faults of the network between the hosts of a fleet. None of them affects the gateway or the webhook. */
-import { eventually } from '../../../support/eventually.js';
-import { TestHosts, type FleetOptions } from './fleet.js';
-import type { Host } from './host.js';
+import { eventually } from '../../../support/eventually.ts';
+import { TestHosts, type FleetOptions } from './fleet.ts';
+import type { Host } from './host.ts';
 
 /** Six hosts in two zones that judge their links over a short window. Resolves when all of them measure. */
 export async function startNetwork(options: Partial<FleetOptions> = {}): Promise<TestHosts> {

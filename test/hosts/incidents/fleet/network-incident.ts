@@ -1,7 +1,7 @@
 import { type EventsResponse, paths } from '@starling/contract';
 import { expect } from 'vitest';
-import { eventually } from '../../../support/eventually.js';
-import type { TestHosts } from './fleet.js';
+import { eventually } from '../../../support/eventually.ts';
+import type { TestHosts } from './fleet.ts';
 
 /** Expects one finding and one message with this sentence, and after `repair` that all is well, one more message, and both events. */
 export async function expectIncident(

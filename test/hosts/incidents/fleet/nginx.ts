@@ -4,11 +4,11 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { writeLeaf } from '../../../processes/integration/node-process.js';
-import type { IssuedLeaf } from '../../../support/authority.js';
-import { eventually } from '../../../support/eventually.js';
+import { writeLeaf } from '../../../processes/integration/node-process.ts';
+import type { IssuedLeaf } from '../../../support/authority.ts';
+import { eventually } from '../../../support/eventually.ts';
 import { findProgram } from '../../../support/installed.mjs';
-import type { Namespace } from './namespace.js';
+import type { Namespace } from './namespace.ts';
 
 export interface Nginx {
   /** The server's only process, so a signal kills or stops the whole server. */

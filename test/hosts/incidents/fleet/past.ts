@@ -1,7 +1,7 @@
 /** Checks that findings which a node once reported are also in its past: in `?at=` and in its events. */
 import { type EventsResponse, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
-import { eventually } from '../../../support/eventually.js';
-import { findAbsentFromPast } from '../../../support/past.js';
+import { eventually } from '../../../support/eventually.ts';
+import { findAbsentFromPast } from '../../../support/past.ts';
 
 /** @param get requests a path from the node that gave the answer `moment` */
 export async function expectInPast(

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ChecksResponse } from '@starling/contract';
 import { onTestFinished } from 'vitest';
-import { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.js';
-import { eventually } from '../../../support/eventually.js';
-import { TestHosts, type FleetOptions } from './fleet.js';
+import { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { TestHosts, type FleetOptions } from './fleet.ts';
 
 export interface PolicyFleet {
   readonly fleet: TestHosts;

@@ -1,8 +1,8 @@
 /** Small applications on node-1, each in a namespace of its own: `web` calls `api` for each request that it gets. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chart, kubectl } from './kubectl.js';
-import { apply, dropPackets } from './machines.js';
+import { chart, kubectl } from './kubectl.ts';
+import { apply, dropPackets } from './machines.ts';
 
 const version = /^appVersion: "(.*)"/m.exec(readFileSync(join(chart, 'Chart.yaml'), 'utf8'))?.[1];
 

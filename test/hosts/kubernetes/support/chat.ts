@@ -5,10 +5,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
-import { currentVersion } from '../../../processes/compatibility/releases.js';
-import { kubectl } from './kubectl.js';
-import { machinesSkipReason } from './machines.js';
-import { registry } from './release.js';
+import { currentVersion } from '../../../processes/compatibility/releases.ts';
+import { kubectl } from './kubectl.ts';
+import { machinesSkipReason } from './machines.ts';
+import { registry } from './release.ts';
 
 export interface Chat {
   readonly url: string;

@@ -1,6 +1,6 @@
 /** Faults of the services of the cluster. A function returns the repair, which may be called more than once. */
-import { kubectl, run } from './kubectl.js';
-import { dropPackets, shellOn } from './machines.js';
+import { kubectl, run } from './kubectl.ts';
+import { dropPackets, shellOn } from './machines.ts';
 
 export type Repair = () => Promise<unknown>;
 

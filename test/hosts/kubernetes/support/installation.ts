@@ -1,8 +1,8 @@
 /** An installation whose certificates have a chosen lifetime, and its web UI. */
-import { type Forward, portForward } from './port-forward.js';
-import { createNamespace, install, release, waitForNetwork, waitForRollout } from './release.js';
-import { aliveNodes } from './visualizer.js';
-import { waitUntil } from './wait-until.js';
+import { type Forward, portForward } from './port-forward.ts';
+import { createNamespace, install, release, waitForNetwork, waitForRollout } from './release.ts';
+import { aliveNodes } from './visualizer.ts';
+import { waitUntil } from './wait-until.ts';
 
 export class Installation {
   readonly #namespace: string;

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { chosenHelm, type HelmVersion, pathWithHelm } from '../../../support/helm.mjs';
-import { readApi } from './api-reader.js';
+import { readApi } from './api-reader.ts';
 
 export const root = join(import.meta.dirname, '..', '..', '..', '..');
 export const chart = join(root, 'charts', 'starling');

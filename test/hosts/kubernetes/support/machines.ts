@@ -1,5 +1,5 @@
 /** The machines of a cluster that the tool in STARLING_TEST_CLUSTER has brought up, and pods that burden them. */
-import { kubectl, run } from './kubectl.js';
+import { kubectl, run } from './kubectl.ts';
 
 const tool = process.env['STARLING_TEST_CLUSTER'];
 export const machinesSkipReason = tool === undefined ? ' (skipped: STARLING_TEST_CLUSTER is not set)' : '';

@@ -10,8 +10,8 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { kubectl, root, run } from './kubectl.js';
-import { machinesSkipReason } from './machines.js';
+import { kubectl, root, run } from './kubectl.ts';
+import { machinesSkipReason } from './machines.ts';
 
 const tool = process.env['STARLING_TEST_OUTSIDE'] ?? '';
 const program = join(root, 'services', 'cli', 'bin', 'starling.mjs');

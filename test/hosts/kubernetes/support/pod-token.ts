@@ -1,5 +1,5 @@
 /** What somebody could do who broke into a pod of a node: talk to the API server with the pod's own token. */
-import { kubectl } from './kubectl.js';
+import { kubectl } from './kubectl.ts';
 
 /** Runs in the pod: reads calls from standard input, makes them one after the other, writes the answers. */
 const program = `

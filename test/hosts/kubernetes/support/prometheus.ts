@@ -1,6 +1,6 @@
 /** The Prometheus of the cluster, asked through the API server. */
-import { readApi } from './api-reader.js';
-import { run } from './kubectl.js';
+import { readApi } from './api-reader.ts';
+import { run } from './kubectl.ts';
 
 /** Namespace and service with port, as the test cluster has them. */
 const [namespace = '', service = ''] = (process.env['STARLING_TEST_PROMETHEUS'] ?? 'monitoring/prometheus:web').split(

@@ -1,10 +1,10 @@
 /** One installation of the chart in a namespace of its own, and what its nodes say of each other. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { sumOfMetric } from '../../../support/exposition.js';
+import { sumOfMetric } from '../../../support/exposition.ts';
 import type { HelmVersion } from '../../../support/helm.mjs';
-import { chart, helm, httpGet, isReady, kubectl, nodePods, run } from './kubectl.js';
-import { waitUntil } from './wait-until.js';
+import { chart, helm, httpGet, isReady, kubectl, nodePods, run } from './kubectl.ts';
+import { waitUntil } from './wait-until.ts';
 
 export const release = 'starling';
 

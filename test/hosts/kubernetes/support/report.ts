@@ -1,9 +1,9 @@
 /** Checks the report of an incident on a cluster, as Markdown and in a browser. */
 import type { IncidentReportResponse, WholeIncidentsResponse } from '@starling/contract';
-import { expectReadable } from '../../../processes/ui/accessibility.js';
-import { closeBrowser, launchBrowser, openPage } from '../../../processes/ui/browser.js';
-import { portForward } from './port-forward.js';
-import { waitUntil } from './wait-until.js';
+import { expectReadable } from '../../../processes/ui/accessibility.ts';
+import { closeBrowser, launchBrowser, openPage } from '../../../processes/ui/browser.ts';
+import { portForward } from './port-forward.ts';
+import { waitUntil } from './wait-until.ts';
 
 /** `get` asks the gateway, which runs in the pod `uiPod` of the namespace. */
 export async function expectReadableReport(

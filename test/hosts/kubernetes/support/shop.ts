@@ -2,10 +2,10 @@
 import { realpathSync } from 'node:fs';
 import { get } from 'node:http';
 import { findProgram } from '../../../support/installed.mjs';
-import { kubectl } from './kubectl.js';
-import { apply } from './machines.js';
-import { removeNamespace, waitForRollout } from './release.js';
-import { server } from './story-site.js';
+import { kubectl } from './kubectl.ts';
+import { apply } from './machines.ts';
+import { removeNamespace, waitForRollout } from './release.ts';
+import { server } from './story-site.ts';
 
 export interface Visit {
   readonly atMs: number;

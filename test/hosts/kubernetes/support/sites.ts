@@ -1,8 +1,8 @@
 /** Ingresses of two teams behind one controller. No pod serves them, so their entrances never work and send nothing. */
 import type { ChecksResponse } from '@starling/contract';
-import { kubectl } from './kubectl.js';
-import { apply } from './machines.js';
-import { waitUntil } from './wait-until.js';
+import { kubectl } from './kubectl.ts';
+import { apply } from './machines.ts';
+import { waitUntil } from './wait-until.ts';
 
 /** The controller is found in the namespace that has the name of its class. */
 const namespaces = ['sites', 'tenant'] as const;

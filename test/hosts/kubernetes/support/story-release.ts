@@ -1,12 +1,12 @@
 /** One installation of a story: the DaemonSet in a namespace of its own, with a chat and a port-forward. */
 import type { NodesResponse } from '@starling/contract';
-import { type Chat, openChat } from './chat.js';
-import { chart, helm, kubectl } from './kubectl.js';
-import { type Forward, portForward } from './port-forward.js';
-import { assignments, createNamespace, release, removeNamespace, standardValues, waitForRollout } from './release.js';
-import { siteName } from './story-site.js';
-import type { Variant } from './story-variants.js';
-import { waitUntil } from './wait-until.js';
+import { type Chat, openChat } from './chat.ts';
+import { chart, helm, kubectl } from './kubectl.ts';
+import { type Forward, portForward } from './port-forward.ts';
+import { assignments, createNamespace, release, removeNamespace, standardValues, waitForRollout } from './release.ts';
+import { siteName } from './story-site.ts';
+import type { Variant } from './story-variants.ts';
+import { waitUntil } from './wait-until.ts';
 
 /** A site proves itself within two minutes, and its outage is told within three. */
 const deadlineMs = 300_000;

@@ -1,8 +1,8 @@
 /** A site behind a small ingress controller, both made of the Node.js in Starling's image. */
-import { currentVersion } from '../../../processes/compatibility/releases.js';
-import { kubectl } from './kubectl.js';
-import { apply } from './machines.js';
-import { registry, removeNamespace, waitForRollout } from './release.js';
+import { currentVersion } from '../../../processes/compatibility/releases.ts';
+import { kubectl } from './kubectl.ts';
+import { apply } from './machines.ts';
+import { registry, removeNamespace, waitForRollout } from './release.ts';
 
 /** Starling finds the controller in the namespace that has the name of its class. */
 export const siteNamespaces = { controller: 'story-ingress', site: 'story-site' } as const;

@@ -1,10 +1,10 @@
-/** The ways in which people install the chart. test/stages.mjs says which cluster each variant needs. */
+/** The ways in which people install the chart. test/stages.ts says which cluster each variant needs. */
 import { join } from 'node:path';
 import type { HelmVersion } from '../../../support/helm.mjs';
-import { chart, kubectl } from './kubectl.js';
-import { apply } from './machines.js';
-import { monitoringSkipReason } from './prometheus.js';
-import { assignments } from './release.js';
+import { chart, kubectl } from './kubectl.ts';
+import { apply } from './machines.ts';
+import { monitoringSkipReason } from './prometheus.ts';
+import { assignments } from './release.ts';
 
 export interface Variant {
   /** Creates what the platform would provide in the namespace, and resolves to the options of Helm. */

@@ -1,10 +1,10 @@
 /** Two teams, each with a namespace and a chat. A custom resource owns the pod of one, and a bare ReplicaSet the other's. */
 import type { NodesResponse, PodsResponse } from '@starling/contract';
 import { expect } from 'vitest';
-import { type Chat, openChat } from './chat.js';
-import { kubectl } from './kubectl.js';
-import { apply, shopPod } from './machines.js';
-import { waitUntil } from './wait-until.js';
+import { type Chat, openChat } from './chat.ts';
+import { kubectl } from './kubectl.ts';
+import { apply, shopPod } from './machines.ts';
+import { waitUntil } from './wait-until.ts';
 
 export const teams = ['red', 'blue'] as const;
 export type Team = (typeof teams)[number];

@@ -1,7 +1,7 @@
 /** Pods on node-1 whose sockets imitate Cilium, an agent on the machine's address, and a service mesh. */
-import { currentVersion } from '../../../processes/compatibility/releases.js';
-import { inApplication } from './applications.js';
-import { apply, shellOn } from './machines.js';
+import { currentVersion } from '../../../processes/compatibility/releases.ts';
+import { inApplication } from './applications.ts';
+import { apply, shellOn } from './machines.ts';
 
 const listen = (port: number): string => `net.createServer((socket) => socket.on('error', () => {})).listen(${port});`;
 /** Holds one connection. A client with `renewMs` replaces its connection after that time. */

@@ -1,6 +1,6 @@
 /** The answers of the visualizer: the network as its designated node, pod 0, sees it. */
 import type { EventsResponse, NodeResponse, NodeDetail, NodesResponse } from '@starling/contract';
-import type { Forward } from './port-forward.js';
+import type { Forward } from './port-forward.ts';
 
 async function get<T>(forward: Forward, path: string): Promise<T> {
   const answer = await fetch(forward.origin + path);

@@ -1,7 +1,7 @@
 /** Watches the network through the visualizer, as a page does, and keeps when something new of each node arrived. */
 import type { StreamMessage } from '@starling/contract';
 import WebSocket from 'ws';
-import type { Forward } from './port-forward.js';
+import type { Forward } from './port-forward.ts';
 
 interface Origin {
   id: string;

@@ -1,5 +1,5 @@
 /**
- * A worker thread that calls a function of the compiled services with texts, and counts the steps of these calls. A step is a
+ * A worker thread that calls a function of the services with texts, and counts the steps of these calls. A step is a
  * block of JavaScript (from V8's coverage), an item that a built-in function visits, or an instruction of a regular expression.
  * The counter needs its own thread, because it replaces built-in functions, and must start before the modules are loaded.
  */

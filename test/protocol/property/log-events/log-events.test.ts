@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isCommonWord } from '../../../../services/monitor/src/platform/foreign-text/vocabulary.js';
-import { repetitions } from '../../../support/repetitions.js';
-import { judgeEvent, type LogEvent, scoreEvents } from './score.js';
+import { isCommonWord } from '../../../../services/monitor/src/platform/foreign-text/vocabulary.ts';
+import { repetitions } from '../../../support/repetitions.ts';
+import { judgeEvent, type LogEvent, scoreEvents } from './score.ts';
 
 /** The events are made up and model-labelled. */
 function eventsOf(name: string): LogEvent[] {

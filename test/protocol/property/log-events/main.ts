@@ -1,6 +1,6 @@
 /** Prints the score of the reader of logs for a JSON file of events (score.ts). `--all` also prints each quotation. */
 import { readFileSync } from 'node:fs';
-import { judgeEvent, type LogEvent, scoreEvents } from './score.js';
+import { judgeEvent, type LogEvent, scoreEvents } from './score.ts';
 
 const [file, option] = process.argv.slice(2);
 if (file === undefined) throw new Error('Name a JSON file with a list of events.');

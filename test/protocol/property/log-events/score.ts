@@ -1,5 +1,5 @@
 /** Judges what a node would publish about a record of a log, if that record were new and repeated. */
-import { byImportance, compare, tallyOf } from '../../../../services/monitor/src/traffic/examination/log-patterns.js';
+import { byImportance, compare, tallyOf } from '../../../../services/monitor/src/traffic/examination/log-patterns.ts';
 
 export interface LogEvent {
   readonly format: string;

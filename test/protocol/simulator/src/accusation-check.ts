@@ -1,9 +1,9 @@
 /** Checks that no honest node accuses another honest node: an operator must be able to trust every such event. */
 import type { EngineEvent, NodeId } from '@starling/gossip';
-import type { Invariants } from './invariants.js';
-import type { SimulatedNode } from './simulated-node.js';
-import type { Watcher } from './watcher.js';
-import type { World } from './world.js';
+import type { Invariants } from './invariants.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { Watcher } from './watcher.ts';
+import type { World } from './world.ts';
 
 export class AccusationCheck implements Watcher {
   readonly #world: World;

@@ -11,7 +11,7 @@ import {
   kinds,
   limits,
 } from '@starling/gossip';
-import { sampleRecord, signedBundle } from './bundles.js';
+import { sampleRecord, signedBundle } from './bundles.ts';
 import {
   buildAnnounce,
   buildDigest,
@@ -21,10 +21,10 @@ import {
   buildJoin,
   relayedBundlesOf,
   buildPush,
-} from './message-builders.js';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
-import { toyCredential, type ToyKey, toySign } from './toy-crypto.js';
-import type { World } from './world.js';
+} from './message-builders.ts';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
+import { toyCredential, type ToyKey, toySign } from './toy-crypto.ts';
+import type { World } from './world.ts';
 
 export interface OutgoingMessage {
   readonly channel: Channel;

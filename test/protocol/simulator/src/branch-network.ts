@@ -1,10 +1,10 @@
 /** Builds a network of public machines and of branches behind routers, and observes that network at rest. */
 import type { Address, EngineEvent, Input } from '@starling/gossip';
-import { addressOfJoin } from './message-builders.js';
-import { Branch, isPrivate } from './routers.js';
-import type { Run } from './run.js';
-import type { SimulatedNode } from './simulated-node.js';
-import type { Watcher } from './watcher.js';
+import { addressOfJoin } from './message-builders.ts';
+import { Branch, isPrivate } from './routers.ts';
+import type { Run } from './run.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { Watcher } from './watcher.ts';
 
 export interface BranchOptions {
   readonly hosts: number;

@@ -10,7 +10,7 @@ import {
   kinds,
   signingInputOfUnsignedBundle,
 } from '@starling/gossip';
-import { clusterTag, toyCredential, type ToyKey, toySign } from './toy-crypto.js';
+import { clusterTag, toyCredential, type ToyKey, toySign } from './toy-crypto.ts';
 
 export interface SignedBundleOptions {
   readonly incarnation?: number;

@@ -1,7 +1,7 @@
 /** Parses the command line of the simulator. */
 import { parseArgs } from 'node:util';
-import type { Plan } from './plan.js';
-import { plans } from './plans/index.js';
+import type { Plan } from './plan.ts';
+import { plans } from './plans/index.ts';
 
 export type SimulatorCommand =
   | { readonly type: 'help' }
@@ -23,7 +23,7 @@ export type SimulatorCommand =
     };
 
 export const simulatorUsage = `usage: npm run sim -- --plan NAME [--nodes N] [--seed N] [--seconds N] [--idle] [--json FILE]
-                        [--beside GOSSIP/dist/index.js [--percent N]]
+                        [--beside GOSSIP/src/index.ts [--percent N]]
        npm run sim -- --plan list
        npm run sim -- --compare A.json B.json
        npm run sim -- --nightly

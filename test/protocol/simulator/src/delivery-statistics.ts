@@ -1,11 +1,11 @@
 /** Delivery figures, counted from the events of the nodes and from the messages on the wire. */
 import { type Channel, type EngineEvent, kinds } from '@starling/gossip';
-import { Histogram } from './histogram.js';
-import { messageLabel } from './message-builders.js';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
-import type { Views } from './views.js';
-import type { Watcher } from './watcher.js';
-import type { World } from './world.js';
+import { Histogram } from './histogram.ts';
+import { messageLabel } from './message-builders.ts';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
+import type { Views } from './views.ts';
+import type { Watcher } from './watcher.ts';
+import type { World } from './world.ts';
 
 /** A sample that has not reached every node yet. */
 interface SampleDelivery {

@@ -1,9 +1,9 @@
 /** Suspicions and failures, right and wrong, and how long detection took. */
 import type { EngineEvent } from '@starling/gossip';
-import { Histogram } from './histogram.js';
-import type { SimulatedNode } from './simulated-node.js';
-import type { Watcher } from './watcher.js';
-import type { World } from './world.js';
+import { Histogram } from './histogram.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { Watcher } from './watcher.ts';
+import type { World } from './world.ts';
 
 export class DetectorStatistics implements Watcher {
   readonly #world: World;

@@ -3,10 +3,10 @@
  * nodes show what each node of 10,000 costs, which together would need 100 million entries.
  */
 import { encodeSample, kinds, limits } from '@starling/gossip';
-import { credentialRecord, descriptorRecord, gauges, signedBundle } from './bundles.js';
-import { buildPush } from './message-builders.js';
-import type { Run } from './run.js';
-import type { SimulatedNode } from './simulated-node.js';
+import { credentialRecord, descriptorRecord, gauges, signedBundle } from './bundles.ts';
+import { buildPush } from './message-builders.ts';
+import type { Run } from './run.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 
 const metrics = 30;
 

@@ -1,6 +1,6 @@
 /** Events in the queue of the world, and inputs that a node has yet to receive. */
 import type { Channel, Input } from '@starling/gossip';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
 
 export interface DeliveryEvent {
   readonly index: number;

@@ -1,7 +1,7 @@
 /** Injected faults: crashes, lost disks, partitions, wrong clocks, slow machines. */
-import type { Run } from './run.js';
-import type { Disk, SimulatedNode } from './simulated-node.js';
-import { faultFreeLinks } from './link-faults.js';
+import type { Run } from './run.ts';
+import type { Disk, SimulatedNode } from './simulated-node.ts';
+import { faultFreeLinks } from './link-faults.ts';
 
 export const diskFates = ['kept', 'old', 'lost'] as const;
 /** The disk of a restarted node: its own, one restored from a backup, or an empty one. */

@@ -1,6 +1,6 @@
 /** `npm run sim -- --figures`: runs the commands of the manual's table of simulations, and writes their results into it. */
-import { parseCommand } from './command-line.js';
-import { simulate } from './simulate.js';
+import { parseCommand } from './command-line.ts';
+import { simulate } from './simulate.ts';
 
 /** Returns a figure of a run as a text, multiplied by the factor. */
 type Figure = (name: string, digits: number, factor?: number) => string;

@@ -3,7 +3,7 @@
  * not fit into memory.
  */
 import { equalBytes, type Allocator, SlabAllocator, type DecodedBundle, signaturePrefix } from '@starling/gossip';
-import { type CredentialResult, verdictOn } from './process.js';
+import { type CredentialResult, verdictOn } from './process.ts';
 
 /** The maps are cleared at this size. Nodes keep what they hold; later nodes share a new copy. */
 const maxEntries = 20_000;

@@ -1,13 +1,13 @@
 /** Invariants of every run. Plans check more. */
 import { type Bundle, type Channel, decodeBundle, equalBytes, type EngineEvent, limits } from '@starling/gossip';
-import { exceededLimits } from './bounds.js';
-import type { DetectorStatistics } from './detector-statistics.js';
-import { maxDatagramBytes } from './link-faults.js';
-import { isRepair } from './message-builders.js';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
-import type { Views } from './views.js';
-import type { Watcher } from './watcher.js';
-import type { World } from './world.js';
+import { exceededLimits } from './bounds.ts';
+import type { DetectorStatistics } from './detector-statistics.ts';
+import { maxDatagramBytes } from './link-faults.ts';
+import { isRepair } from './message-builders.ts';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
+import type { Views } from './views.ts';
+import type { Watcher } from './watcher.ts';
+import type { World } from './world.ts';
 
 export interface Failure {
   readonly atMs: number;

@@ -1,13 +1,13 @@
 /** `npm run sim`: runs the command line and prints the result. See `--help`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { type SimulatorCommand, parseCommand, simulatorUsage } from './command-line.js';
-import { withNewFigures } from './figures.js';
-import { nightly } from './nightly.js';
-import { plans } from './plans/index.js';
-import type { OtherCore } from './process.js';
-import { compare, type Report, tableOf } from './report.js';
-import { simulate } from './simulate.js';
+import { type SimulatorCommand, parseCommand, simulatorUsage } from './command-line.ts';
+import { withNewFigures } from './figures.ts';
+import { nightly } from './nightly.ts';
+import { plans } from './plans/index.ts';
+import type { OtherCore } from './process.ts';
+import { compare, type Report, tableOf } from './report.ts';
+import { simulate } from './simulate.ts';
 
 const figuresPage = new URL('../../../../docs/reference/performance.md', import.meta.url);
 

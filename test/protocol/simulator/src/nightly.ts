@@ -1,6 +1,6 @@
 /** Runs every plan at its nightly size with several seeds. */
-import { plans } from './plans/index.js';
-import { simulate } from './simulate.js';
+import { plans } from './plans/index.ts';
+import { simulate } from './simulate.ts';
 
 /** Returns the exit code. */
 export function nightly(print: (text: string) => void): number {

@@ -1,5 +1,5 @@
 /** A plan: a named sequence of faults with its sizes and its checks. */
-import type { Run } from './run.js';
+import type { Run } from './run.ts';
 
 export interface Plan {
   readonly name: string;

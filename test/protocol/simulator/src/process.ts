@@ -1,9 +1,9 @@
 /** The process of a simulated node: the unchanged core, and the verdicts on credentials that its shell would give. */
 import { createEngine, type Engine, type EngineConfig, type Input, seededRandom } from '@starling/gossip';
-import { kindRoles } from './bundles.js';
-import { gauges } from './bundles.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { clusterTag, toyCredential, toyCredentialFacts } from './toy-crypto.js';
+import { kindRoles } from './bundles.ts';
+import { gauges } from './bundles.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { clusterTag, toyCredential, toyCredentialFacts } from './toy-crypto.ts';
 
 /** The core of another commit, such as an earlier release, and the share of the nodes that run this core. */
 export interface OtherCore {

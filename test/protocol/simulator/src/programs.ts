@@ -1,8 +1,8 @@
 /** Plays the library in every node: broadcasts numbered events, and checks that each arrives once and in order, or after a gap. */
 import { decodeEvents, type EngineEvent, eventBytes, eventLimits, type NodeId } from '@starling/gossip';
-import type { Run } from './run.js';
-import type { SimulatedNode } from './simulated-node.js';
-import type { Watcher } from './watcher.js';
+import type { Run } from './run.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { Watcher } from './watcher.ts';
 
 const topic = 'keys';
 

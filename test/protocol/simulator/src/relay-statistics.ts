@@ -1,7 +1,7 @@
 /** Counts to how many peers a node pushes each bundle. The scale benchmark gives its real node the same shares. */
 import { type Channel, decodeMessage, signaturePrefix } from '@starling/gossip';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
-import type { Watcher } from './watcher.js';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
+import type { Watcher } from './watcher.ts';
 
 export class RelayStatistics implements Watcher {
   /** For each node, the number of pushes by the first bytes of the bundle's signature. */

@@ -1,6 +1,6 @@
 /** The report of a run: as values, as a table, and compared with another. */
-import type { Failure } from './invariants.js';
-import type { Run } from './run.js';
+import type { Failure } from './invariants.ts';
+import type { Run } from './run.ts';
 
 export interface Report {
   readonly command: string;

@@ -1,6 +1,6 @@
 /** Private networks behind routers that admit nothing from outside, and counts of what crosses these routers. */
 import type { Address } from '@starling/gossip';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
 
 /** The hosts that reach each other without the internet. */
 export class Branch {

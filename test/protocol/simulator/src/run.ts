@@ -1,16 +1,16 @@
 /** A run of a plan: the world, its statistics and checks, and time in rounds of a second. */
 import { type Address, pickMany, limits, type Random, seededRandom } from '@starling/gossip';
-import { Invariants } from './invariants.js';
-import { DetectorStatistics } from './detector-statistics.js';
-import { type AttackName, createAttack } from './attacks.js';
-import { faultFreeLinks } from './link-faults.js';
-import type { Plan } from './plan.js';
-import type { OtherCore } from './process.js';
-import { DeliveryStatistics } from './delivery-statistics.js';
-import { AccusationCheck } from './accusation-check.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { isHonest, Views } from './views.js';
-import { World } from './world.js';
+import { Invariants } from './invariants.ts';
+import { DetectorStatistics } from './detector-statistics.ts';
+import { type AttackName, createAttack } from './attacks.ts';
+import { faultFreeLinks } from './link-faults.ts';
+import type { Plan } from './plan.ts';
+import type { OtherCore } from './process.ts';
+import { DeliveryStatistics } from './delivery-statistics.ts';
+import { AccusationCheck } from './accusation-check.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { isHonest, Views } from './views.ts';
+import { World } from './world.ts';
 
 /** One anti-entropy round of every node, milliseconds. Checks run once a round. */
 const roundMs = limits.antiEntropyIntervalMs;

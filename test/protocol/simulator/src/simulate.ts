@@ -1,6 +1,6 @@
 /** Runs a plan and returns its report. */
-import { commandOf, figuresOf, type Report } from './report.js';
-import { Run, type RunOptions } from './run.js';
+import { commandOf, figuresOf, type Report } from './report.ts';
+import { Run, type RunOptions } from './run.ts';
 
 export function simulate(options: RunOptions): Report {
   const startedAt = process.hrtime.bigint();

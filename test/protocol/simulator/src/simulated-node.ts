@@ -1,8 +1,8 @@
 /** A machine of the simulated network with its disk, its clocks and, while it runs, its process. */
 import type { Address, ConnectionId, Engine, EngineConfig, Input, RememberedPeer } from '@starling/gossip';
-import type { Attack } from './attacks.js';
-import type { Branch } from './routers.js';
-import type { ToyKey } from './toy-crypto.js';
+import type { Attack } from './attacks.ts';
+import type { Branch } from './routers.ts';
+import type { ToyKey } from './toy-crypto.ts';
 
 /** Wall time when virtual time begins, milliseconds since 1970. */
 export const epochMs = 1_790_000_000_000;

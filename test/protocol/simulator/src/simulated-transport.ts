@@ -7,11 +7,11 @@ import {
   type LinkFaults,
   maxDatagramBytes,
   retransmissionMs,
-} from './link-faults.js';
-import { countUplinkBytes, sourceAddressOf } from './routers.js';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
-import { cluster } from './toy-crypto.js';
-import type { World } from './world.js';
+} from './link-faults.ts';
+import { countUplinkBytes, sourceAddressOf } from './routers.ts';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
+import { cluster } from './toy-crypto.ts';
+import type { World } from './world.ts';
 
 /** Timeout of a dial, milliseconds. */
 const dialDeadlineMs = 4_000;

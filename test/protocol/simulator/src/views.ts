@@ -3,9 +3,9 @@
  * they are what an operator would see.
  */
 import type { EngineEvent, MemberState } from '@starling/gossip';
-import type { SimulatedNode } from './simulated-node.js';
-import type { Watcher } from './watcher.js';
-import type { World } from './world.js';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { Watcher } from './watcher.ts';
+import type { World } from './world.ts';
 
 const codes: Readonly<Record<MemberState, number>> = { alive: 1, suspect: 2, failed: 3, left: 4 };
 

@@ -1,5 +1,5 @@
 import type { Address, Channel, EngineEvent, Input } from '@starling/gossip';
-import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
+import type { SimulatedLink, SimulatedNode } from './simulated-node.ts';
 
 /** Observes the world for statistics and checks, and changes nothing. */
 export interface Watcher {

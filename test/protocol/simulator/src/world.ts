@@ -11,15 +11,15 @@ import {
   type Random,
   seededRandom,
 } from '@starling/gossip';
-import { EventQueue } from './event-queue.js';
-import type { CallEvent, PendingInput, DeliveryEvent, WakeupEvent } from './event.js';
-import { type SimulatedLink, SimulatedNode } from './simulated-node.js';
-import { createSimulatedEngine, type WorldOptions } from './process.js';
-import { InterningMemory } from './interning-allocator.js';
-import { type ToyKey, toyKey, toySign, toyVerify } from './toy-crypto.js';
-import { Trace } from './trace.js';
-import type { Watcher } from './watcher.js';
-import { SimulatedTransport } from './simulated-transport.js';
+import { EventQueue } from './event-queue.ts';
+import type { CallEvent, PendingInput, DeliveryEvent, WakeupEvent } from './event.ts';
+import { type SimulatedLink, SimulatedNode } from './simulated-node.ts';
+import { createSimulatedEngine, type WorldOptions } from './process.ts';
+import { InterningMemory } from './interning-allocator.ts';
+import { type ToyKey, toyKey, toySign, toyVerify } from './toy-crypto.ts';
+import { Trace } from './trace.ts';
+import type { Watcher } from './watcher.ts';
+import { SimulatedTransport } from './simulated-transport.ts';
 
 /** The transport reports messages as sent in batches of this size. */
 const creditBatch = 4;

@@ -5,21 +5,21 @@
  */
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { useElementSize } from '@vueuse/core';
-import { largePlaces, layoutGraph } from '../../domain/graph-layout.js';
-import { linesOf, placeFigures } from '../../domain/graph-scene.js';
-import { reseat, type Seating } from '../../domain/graph-seats.js';
-import type { Mesh } from '../../domain/mesh.js';
-import { hingesOf } from '../../domain/mesh-answers.js';
-import { delayText, hopsAt, mainRoute, type Trace } from '../../domain/spread.js';
-import { useGlidingLayout, usePlayedSeconds } from '../../stores/graph-motion.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { steadyComputed } from '../../stores/steady.js';
-import { GraphCanvas } from './graph-canvas.js';
+import { largePlaces, layoutGraph } from '../../domain/graph-layout.ts';
+import { linesOf, placeFigures } from '../../domain/graph-scene.ts';
+import { reseat, type Seating } from '../../domain/graph-seats.ts';
+import type { Mesh } from '../../domain/mesh.ts';
+import { hingesOf } from '../../domain/mesh-answers.ts';
+import { delayText, hopsAt, mainRoute, type Trace } from '../../domain/spread.ts';
+import { useGlidingLayout, usePlayedSeconds } from '../../stores/graph-motion.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { steadyComputed } from '../../stores/steady.ts';
+import { GraphCanvas } from './graph-canvas.ts';
 import MachineLabel from './MachineLabel.vue';
-import { readPalette } from './node-symbol.js';
+import { readPalette } from './node-symbol.ts';
 import PlaceTitle from './PlaceTitle.vue';
-import { useMachineLooks } from './use-machine-looks.js';
+import { useMachineLooks } from './use-machine-looks.ts';
 
 const props = defineProps<{
   mesh: Mesh;

@@ -2,11 +2,11 @@
 /** How the machines talk: one record after the other spreads among them. The first screen and the page "Network" show it. */
 import { computed, defineAsyncComponent, useTemplateRef, watchPostEffect } from 'vue';
 import { useElementSize, useWindowSize } from '@vueuse/core';
-import { formatCount } from '../../domain/format.js';
-import type { Mesh } from '../../domain/mesh.js';
-import { slowdownOf, type Trace } from '../../domain/spread.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
+import { formatCount } from '../../domain/format.ts';
+import type { Mesh } from '../../domain/mesh.ts';
+import { slowdownOf, type Trace } from '../../domain/spread.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
 import PageLink from '../PageLink.vue';
 import ReachCurve from './ReachCurve.vue';
 

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The gossip on the first screen. The machines take turns for as long as this component exists. */
-import { maxReporters } from '../../domain/spread.js';
-import { useMesh } from '../../stores/mesh.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { useTrace } from '../../stores/trace.js';
+import { maxReporters } from '../../domain/spread.ts';
+import { useMesh } from '../../stores/mesh.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { useTrace } from '../../stores/trace.ts';
 import GossipPanel from './GossipPanel.vue';
 
 const network = useNetwork();

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The name and value of a machine in the graph, and its tags. Without room, the name appears when the machine is chosen. */
 import { computed, defineAsyncComponent } from 'vue';
-import { fitName } from '../../domain/graph-scene.js';
-import type { Spot } from '../../domain/graph-seats.js';
-import { usePage } from '../../stores/page.js';
-import type { MachineLook } from './use-machine-looks.js';
+import { fitName } from '../../domain/graph-scene.ts';
+import type { Spot } from '../../domain/graph-seats.ts';
+import { usePage } from '../../stores/page.ts';
+import type { MachineLook } from './use-machine-looks.ts';
 
 const AlteredMark = defineAsyncComponent(() => import('../machine/AlteredMark.vue'));
 

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The machine that was clicked in the graph: its key, the verification of its records, and its known connections. */
 import { computed, onMounted, useTemplateRef } from 'vue';
-import { formatDateTime, inGroups } from '../../domain/format.js';
-import type { Mesh } from '../../domain/mesh.js';
-import { describeLink } from '../../domain/mesh-answers.js';
-import { nameOf, type NetworkView } from '../../domain/network-view.js';
-import { usePage } from '../../stores/page.js';
-import { useProof } from '../../stores/proof.js';
+import { formatDateTime, inGroups } from '../../domain/format.ts';
+import type { Mesh } from '../../domain/mesh.ts';
+import { describeLink } from '../../domain/mesh-answers.ts';
+import { nameOf, type NetworkView } from '../../domain/network-view.ts';
+import { usePage } from '../../stores/page.ts';
+import { useProof } from '../../stores/proof.ts';
 import FactList, { type Fact } from '../machine/FactList.vue';
 import ProvenName from '../machine/ProvenName.vue';
 import VerifiedBadge from '../machine/VerifiedBadge.vue';

@@ -2,13 +2,13 @@
 /** The gossip on a page of its own, with the answers about its connections, and the measured arrivals as a table. */
 import { computed, defineAsyncComponent, ref, watch } from 'vue';
 import { compareNames } from '@starling/contract';
-import { answersOf } from '../../domain/mesh-answers.js';
-import { nameOf } from '../../domain/network-view.js';
-import { delayText, maxReporters } from '../../domain/spread.js';
-import { useMesh } from '../../stores/mesh.js';
-import { useNetwork } from '../../stores/network.js';
-import { steadyComputed } from '../../stores/steady.js';
-import { useTrace } from '../../stores/trace.js';
+import { answersOf } from '../../domain/mesh-answers.ts';
+import { nameOf } from '../../domain/network-view.ts';
+import { delayText, maxReporters } from '../../domain/spread.ts';
+import { useMesh } from '../../stores/mesh.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { steadyComputed } from '../../stores/steady.ts';
+import { useTrace } from '../../stores/trace.ts';
 import MetricLegend from '../MetricLegend.vue';
 import MetricMenu from '../MetricMenu.vue';
 import GossipPanel from './GossipPanel.vue';

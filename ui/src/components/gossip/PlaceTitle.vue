@@ -2,10 +2,10 @@
 /** The title of a place in the graph. The title of a large place is a button, which folds or opens the place. */
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
-import { formatCount } from '../../domain/format.js';
-import type { Frame } from '../../domain/graph-layout.js';
-import type { MeshPlace } from '../../domain/mesh.js';
-import { useNetwork } from '../../stores/network.js';
+import { formatCount } from '../../domain/format.ts';
+import type { Frame } from '../../domain/graph-layout.ts';
+import type { MeshPlace } from '../../domain/mesh.ts';
+import { useNetwork } from '../../stores/network.ts';
 
 const props = defineProps<{
   place: MeshPlace;

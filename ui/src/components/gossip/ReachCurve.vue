@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The share of the other machines that a record has reached, over the time since its signature. */
 import { computed } from 'vue';
-import { delayText, totalSeconds, type Trace } from '../../domain/spread.js';
-import { useNetwork } from '../../stores/network.js';
+import { delayText, totalSeconds, type Trace } from '../../domain/spread.ts';
+import { useNetwork } from '../../stores/network.ts';
 
 const props = defineProps<{ trace: Trace; others: number }>();
 const { memberNoun } = useNetwork();

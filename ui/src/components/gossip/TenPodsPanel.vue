@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Takes the place of the graph on a Kubernetes cluster of one machine, and has the command that starts a network of pods. */
 import { stepsForTenPods } from '@starling/contract';
-import { usePolicyEditing } from '../../stores/policy.js';
+import { usePolicyEditing } from '../../stores/policy.ts';
 import CommandSteps from '../settings/CommandSteps.vue';
 
 const { place } = usePolicyEditing();

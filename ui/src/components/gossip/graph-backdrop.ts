@@ -1,8 +1,8 @@
 /** Draws what lies below the machines and their connections: the bands, the places, and the deliveries of a record. */
-import { type GraphLayout, type Point, pointOnCurve } from '../../domain/graph-layout.js';
-import { endOf, type Line } from '../../domain/graph-scene.js';
-import type { Hop } from '../../domain/spread.js';
-import type { NodeStyle, Palette } from './node-symbol.js';
+import { type GraphLayout, type Point, pointOnCurve } from '../../domain/graph-layout.ts';
+import { endOf, type Line } from '../../domain/graph-scene.ts';
+import type { Hop } from '../../domain/spread.ts';
+import type { NodeStyle, Palette } from './node-symbol.ts';
 
 export interface Scene {
   readonly layout: GraphLayout;

@@ -5,9 +5,9 @@
 // The builds `esnext` contain no polyfills, which are a third of the other builds.
 import { DataSet } from 'vis-data/esnext';
 import { Network, type Edge, type Node as GraphNode, type Options } from 'vis-network/esnext';
-import { roundness } from '../../domain/graph-layout.js';
-import { drawBackdrop, type Scene } from './graph-backdrop.js';
-import { drawSymbol } from './node-symbol.js';
+import { roundness } from '../../domain/graph-layout.ts';
+import { drawBackdrop, type Scene } from './graph-backdrop.ts';
+import { drawSymbol } from './node-symbol.ts';
 
 export interface CanvasListener {
   readonly select: (id: string) => void;

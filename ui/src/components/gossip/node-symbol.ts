@@ -1,7 +1,7 @@
 /** Draws a node of the graph: colour for the metric, shape for the state, opacity for the age of the value. */
 import type { Finding } from '@starling/contract';
-import type { Spot } from '../../domain/graph-seats.js';
-import type { NodeState } from '../../domain/node-state.js';
+import type { Spot } from '../../domain/graph-seats.ts';
+import type { NodeState } from '../../domain/node-state.ts';
 
 /** The colours of the style sheet. */
 export type Palette = ReturnType<typeof readPalette>;

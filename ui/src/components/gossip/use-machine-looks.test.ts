@@ -1,12 +1,12 @@
 import type { SnapshotMessage } from '@starling/contract';
 import { afterEach, expect, it, vi } from 'vitest';
 import { computed } from 'vue';
-import { meshOf } from '../../domain/mesh.js';
-import { viewOfSnapshot } from '../../domain/network-view.js';
-import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.js';
-import { NetworkRig } from '../../stores/network-rig.fixture.js';
-import { usePage } from '../../stores/page.js';
-import { useMachineLooks } from './use-machine-looks.js';
+import { meshOf } from '../../domain/mesh.ts';
+import { viewOfSnapshot } from '../../domain/network-view.ts';
+import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.ts';
+import { NetworkRig } from '../../stores/network-rig.fixture.ts';
+import { usePage } from '../../stores/page.ts';
+import { useMachineLooks } from './use-machine-looks.ts';
 
 let rig: NetworkRig;
 afterEach(() => rig.leave());

@@ -1,11 +1,11 @@
 /** How each machine of the graph looks: its symbol, and the texts of its label. */
 import { computed, type ComputedRef, type Ref, watch } from 'vue';
 import { type MetricInfo, printable } from '@starling/contract';
-import { colourAt, positionIn } from '../../domain/colour-scale.js';
-import { shortAge, shortQuantity } from '../../domain/graph-scene.js';
-import type { Mesh } from '../../domain/mesh.js';
-import type { Hinge } from '../../domain/mesh-answers.js';
-import { shownMetric } from '../../domain/metric-choice.js';
+import { colourAt, positionIn } from '../../domain/colour-scale.ts';
+import { shortAge, shortQuantity } from '../../domain/graph-scene.ts';
+import type { Mesh } from '../../domain/mesh.ts';
+import type { Hinge } from '../../domain/mesh-answers.ts';
+import { shownMetric } from '../../domain/metric-choice.ts';
 import {
   ageSeconds,
   freshIntervals,
@@ -13,13 +13,13 @@ import {
   type Measured,
   nameOf,
   type NetworkView,
-} from '../../domain/network-view.js';
-import { stateText } from '../../domain/node-state.js';
-import { useChosenProof } from '../../stores/chosen-proof.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { sampledOn } from '../../stores/steady.js';
-import type { NodeStyle } from './node-symbol.js';
+} from '../../domain/network-view.ts';
+import { stateText } from '../../domain/node-state.ts';
+import { useChosenProof } from '../../stores/chosen-proof.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { sampledOn } from '../../stores/steady.ts';
+import type { NodeStyle } from './node-symbol.ts';
 
 export interface MachineLook {
   readonly name: string;

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** One of Starling's own texts, in which backticks mark code. */
-import { splitCode } from '../../domain/incident-text.js';
+import { splitCode } from '../../domain/incident-text.ts';
 
 defineProps<{ text: string }>();
 </script>

@@ -2,8 +2,8 @@
 /** A link from a finding to the page of its incident, which says what the cause means and what to do. */
 import { computed } from 'vue';
 import { describeFinding, type Finding } from '@starling/contract';
-import { incidentIdOfFinding } from '../../domain/logged-incidents.js';
-import { useNetwork } from '../../stores/network.js';
+import { incidentIdOfFinding } from '../../domain/logged-incidents.ts';
+import { useNetwork } from '../../stores/network.ts';
 import IncidentLink from './IncidentLink.vue';
 
 const props = defineProps<{ finding: Finding }>();

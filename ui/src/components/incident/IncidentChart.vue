@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /** The charts that explain an incident of one machine, with the incident as a band. */
 import { computed, ref } from 'vue';
-import { contentOf, firstKnownMs, type PlotContent, type PlotTick } from '../../domain/chart-content.js';
-import { formatSince } from '../../domain/format.js';
-import { chartWindowOf } from '../../domain/incident-text.js';
-import type { DatedIncident } from '../../domain/logged-incidents.js';
-import { chartsOf, explains } from '../../domain/machine-charts.js';
-import { peakMsOf } from '../../domain/report-charts.js';
-import { pageTimeMs } from '../../stores/clock.js';
-import { useMachineHistory } from '../../stores/machine-history.js';
-import { useNetwork } from '../../stores/network.js';
+import { contentOf, firstKnownMs, type PlotContent, type PlotTick } from '../../domain/chart-content.ts';
+import { formatSince } from '../../domain/format.ts';
+import { chartWindowOf } from '../../domain/incident-text.ts';
+import type { DatedIncident } from '../../domain/logged-incidents.ts';
+import { chartsOf, explains } from '../../domain/machine-charts.ts';
+import { peakMsOf } from '../../domain/report-charts.ts';
+import { pageTimeMs } from '../../stores/clock.ts';
+import { useMachineHistory } from '../../stores/machine-history.ts';
+import { useNetwork } from '../../stores/network.ts';
 import MachineChart from '../machine/MachineChart.vue';
 
 /** The component is created anew when the incident ends. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The frame of the pages of incidents and services: the way back, the heading, and the state of the request. */
 import { onMounted, useTemplateRef } from 'vue';
-import { usePage } from '../../stores/page.js';
+import { usePage } from '../../stores/page.ts';
 import IncidentLink from './IncidentLink.vue';
 
 /** A report has a large heading on a line of its own, and the slot `summary` below the heading. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A link to the page of an incident, or with `all` to the list of incidents. */
-import { usePage } from '../../stores/page.js';
+import { usePage } from '../../stores/page.ts';
 
 defineProps<{ incident: string }>();
 const page = usePage();

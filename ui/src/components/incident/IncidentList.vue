@@ -2,10 +2,10 @@
 /** Answers "what happened last night?", for any span of time: a count, and one list with the newest entry first. */
 import { computed, ref, watch } from 'vue';
 import { describeSummarySpan, printable, summarySentenceOf } from '@starling/contract';
-import { formatCount } from '../../domain/format.js';
-import { hasWords } from '../../domain/incident-text.js';
-import { usePage } from '../../stores/page.js';
-import { useSummary } from '../../stores/summary.js';
+import { formatCount } from '../../domain/format.ts';
+import { hasWords } from '../../domain/incident-text.ts';
+import { usePage } from '../../stores/page.ts';
+import { useSummary } from '../../stores/summary.ts';
 import IncidentFrame from './IncidentFrame.vue';
 import SummaryRows from './SummaryRows.vue';
 

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** A list of incidents, each with its cause, its victims and its time. */
 import { joinIncident, printable, type WholeIncident } from '@starling/contract';
-import { formatSince } from '../../domain/format.js';
-import { describeDuration } from '../../domain/incident-text.js';
-import { useNetwork } from '../../stores/network.js';
+import { formatSince } from '../../domain/format.ts';
+import { describeDuration } from '../../domain/incident-text.ts';
+import { useNetwork } from '../../stores/network.ts';
 import SeverityIcon from '../SeverityIcon.vue';
 import IncidentLink from './IncidentLink.vue';
 

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The series that the node has selected for an incident. The incident is a band. */
 import type { SelectedSeries } from '@starling/contract';
-import type { PlotTick } from '../../domain/chart-content.js';
-import { chartWindowOf } from '../../domain/incident-text.js';
-import type { DatedIncident } from '../../domain/logged-incidents.js';
-import { questionOf } from '../../domain/series-question.js';
-import { pageTimeMs } from '../../stores/clock.js';
+import type { PlotTick } from '../../domain/chart-content.ts';
+import { chartWindowOf } from '../../domain/incident-text.ts';
+import type { DatedIncident } from '../../domain/logged-incidents.ts';
+import { questionOf } from '../../domain/series-question.ts';
+import { pageTimeMs } from '../../stores/clock.ts';
 import SeriesChart from '../metrics/SeriesChart.vue';
 
 /** The component is created anew when the incident ends. */

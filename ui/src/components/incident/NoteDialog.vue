@@ -2,8 +2,8 @@
 /** Asks for a name and a text, and then adds the note to the report of an incident. */
 import { maxNoteBytes } from '@starling/contract';
 import { useSessionStorage } from '@vueuse/core';
-import { addIncidentNote } from '../../api/rest.js';
-import { usePage } from '../../stores/page.js';
+import { addIncidentNote } from '../../api/rest.ts';
+import { usePage } from '../../stores/page.ts';
 import LimitedText from '../LimitedText.vue';
 import PersonDialog from '../PersonDialog.vue';
 

@@ -3,8 +3,8 @@
 import { computed, type CSSProperties, ref, useTemplateRef } from 'vue';
 import { useElementSize } from '@vueuse/core';
 import type { IncidentReport, ReportRow } from '@starling/contract';
-import { formatCount } from '../../domain/format.js';
-import { axisPeriodOf, clockOf, fitsText, placeLabels, shareOf, ticksOf } from '../../domain/report-axis.js';
+import { formatCount } from '../../domain/format.ts';
+import { axisPeriodOf, clockOf, fitsText, placeLabels, shareOf, ticksOf } from '../../domain/report-axis.ts';
 import ServiceLink from '../service/ServiceLink.vue';
 
 const props = defineProps<{ report: IncidentReport; nowMs: number; pageMsOf: (time: string) => number }>();

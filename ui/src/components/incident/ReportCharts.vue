@@ -2,9 +2,9 @@
 /** The charts that an incident has kept, with the incident as a band. Their legends show the peak of the incident. */
 import { computed, ref } from 'vue';
 import type { IncidentReport, ReportChart } from '@starling/contract';
-import type { PlotContent, PlotTick } from '../../domain/chart-content.js';
-import { formatSince } from '../../domain/format.js';
-import { peakMsOf, plotOf } from '../../domain/report-charts.js';
+import type { PlotContent, PlotTick } from '../../domain/chart-content.ts';
+import { formatSince } from '../../domain/format.ts';
+import { peakMsOf, plotOf } from '../../domain/report-charts.ts';
 import ChartRow from '../ChartRow.vue';
 
 const props = defineProps<{

@@ -2,10 +2,10 @@
 /** The texts of a report: the evidence with its gaps, what to do, and the notes. */
 import { computed } from 'vue';
 import { groupBy, type IncidentReport, type IncidentRow } from '@starling/contract';
-import { withdrawIncidentNote } from '../../api/rest.js';
-import { formatDateTime } from '../../domain/format.js';
-import { useAction } from '../../stores/action.js';
-import { usePage } from '../../stores/page.js';
+import { withdrawIncidentNote } from '../../api/rest.ts';
+import { formatDateTime } from '../../domain/format.ts';
+import { useAction } from '../../stores/action.ts';
+import { usePage } from '../../stores/page.ts';
 import CodeText from './CodeText.vue';
 import RowLines from './RowLines.vue';
 

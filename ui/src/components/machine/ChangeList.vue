@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The changes in the period of the charts, which the charts show as ticks. The change at the cursor is highlighted. */
 import { computed, ref } from 'vue';
-import type { PlotTick } from '../../domain/chart-content.js';
-import { formatSince } from '../../domain/format.js';
-import type { Period } from '../../domain/view-history.js';
-import { useNetwork } from '../../stores/network.js';
+import type { PlotTick } from '../../domain/chart-content.ts';
+import { formatSince } from '../../domain/format.ts';
+import type { Period } from '../../domain/view-history.ts';
+import { useNetwork } from '../../stores/network.ts';
 
 const props = defineProps<{ changes: readonly PlotTick[]; period: Period; cursorMs: number | null }>();
 const network = useNetwork();

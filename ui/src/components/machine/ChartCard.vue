@@ -2,14 +2,14 @@
 /** Draws every chart of the web UI: its title, the values at the cursor, and the plot. */
 import { computed, onBeforeUnmount, ref, useTemplateRef, watch } from 'vue';
 import { useElementSize, useIntersectionObserver } from '@vueuse/core';
-import { firstKnownMs, legendOf, type PlotContent } from '../../domain/chart-content.js';
-import { formatQuantity, formatSince } from '../../domain/format.js';
-import type { ChartAddress } from '../../domain/series-question.js';
-import { zoomedPeriod } from '../../domain/series.js';
-import type { Period } from '../../domain/view-history.js';
-import { usePage } from '../../stores/page.js';
+import { firstKnownMs, legendOf, type PlotContent } from '../../domain/chart-content.ts';
+import { formatQuantity, formatSince } from '../../domain/format.ts';
+import type { ChartAddress } from '../../domain/series-question.ts';
+import { zoomedPeriod } from '../../domain/series.ts';
+import type { Period } from '../../domain/view-history.ts';
+import { usePage } from '../../stores/page.ts';
 import MetricLink from '../metrics/MetricLink.vue';
-import { TimePlot } from './time-plot.js';
+import { TimePlot } from './time-plot.ts';
 
 const props = defineProps<{
   content: PlotContent;

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A list of terms and values. */
 import { printable } from '@starling/contract';
-import { usePage } from '../../stores/page.js';
+import { usePage } from '../../stores/page.ts';
 import AlteredMark from './AlteredMark.vue';
 
 export interface Fact {

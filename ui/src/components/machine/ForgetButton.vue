@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** Makes the network forget a node that is missing or has shut down, after a confirmation. */
 import { ref } from 'vue';
-import { forgetNode } from '../../api/rest.js';
-import { useAction } from '../../stores/action.js';
-import { usePage } from '../../stores/page.js';
+import { forgetNode } from '../../api/rest.ts';
+import { useAction } from '../../stores/action.ts';
+import { usePage } from '../../stores/page.ts';
 
 const props = defineProps<{ nodeId: string; name: string }>();
 const page = usePage();

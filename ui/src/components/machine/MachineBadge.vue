@@ -2,9 +2,9 @@
 /** The verdict on the page of a member, with the member's id and certificate. */
 import { computed } from 'vue';
 import { useClipboard } from '@vueuse/core';
-import { formatDateTime, formatSpan, inGroups } from '../../domain/format.js';
-import { useNetwork } from '../../stores/network.js';
-import type { Proof } from '../../stores/proof.js';
+import { formatDateTime, formatSpan, inGroups } from '../../domain/format.ts';
+import { useNetwork } from '../../stores/network.ts';
+import type { Proof } from '../../stores/proof.ts';
 import FactList, { type Fact } from './FactList.vue';
 import VerifiedBadge from './VerifiedBadge.vue';
 

@@ -2,27 +2,27 @@
 /** The charts of one machine, with one time range and one cursor. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { type Finding, isProgram, isReplica, type MetricInfo, printable } from '@starling/contract';
-import { formatSince, formatTimeOfDay } from '../../domain/format.js';
+import { formatSince, formatTimeOfDay } from '../../domain/format.ts';
 import {
   type ChartFacts,
   contentOf,
   firstKnownMs,
   isEmptyFileSystem,
   type PlotContent,
-} from '../../domain/chart-content.js';
-import type { DatedIncident } from '../../domain/logged-incidents.js';
-import { type Chart, chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
-import { capacityOf } from '../../domain/machine-facts.js';
-import { type KnownNode, selectorOfNode } from '../../domain/network-view.js';
-import { isDown } from '../../domain/node-state.js';
-import { chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.js';
-import { useChartWindow } from '../../stores/chart-window.js';
-import { pageTimeMs } from '../../stores/clock.js';
-import { useMachineChanges } from '../../stores/machine-changes.js';
-import { isBeyondSamples, useMachineHistory, useMedians } from '../../stores/machine-history.js';
-import { useNetwork } from '../../stores/network.js';
-import type { NodeDetails } from '../../stores/node-detail.js';
-import { usePage } from '../../stores/page.js';
+} from '../../domain/chart-content.ts';
+import type { DatedIncident } from '../../domain/logged-incidents.ts';
+import { type Chart, chartsOf, explains, metricOf } from '../../domain/machine-charts.ts';
+import { capacityOf } from '../../domain/machine-facts.ts';
+import { type KnownNode, selectorOfNode } from '../../domain/network-view.ts';
+import { isDown } from '../../domain/node-state.ts';
+import { chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.ts';
+import { useChartWindow } from '../../stores/chart-window.ts';
+import { pageTimeMs } from '../../stores/clock.ts';
+import { useMachineChanges } from '../../stores/machine-changes.ts';
+import { isBeyondSamples, useMachineHistory, useMedians } from '../../stores/machine-history.ts';
+import { useNetwork } from '../../stores/network.ts';
+import type { NodeDetails } from '../../stores/node-detail.ts';
+import { usePage } from '../../stores/page.ts';
 import RangeBar from '../metrics/RangeBar.vue';
 import UsageCharts from '../metrics/UsageCharts.vue';
 import ChangeList from './ChangeList.vue';

@@ -10,14 +10,14 @@ import {
   formatSpan,
   threeDigits,
   type Quantity,
-} from '../../domain/format.js';
-import type { DatedIncident } from '../../domain/logged-incidents.js';
-import { type KnownNode, routeLabel, sendingText } from '../../domain/network-view.js';
-import { absenceDescriptions, absenceReason } from '../../domain/node-state.js';
-import { markOfText } from '../../domain/proof-text.js';
-import { useChosenProof } from '../../stores/chosen-proof.js';
-import { useNetwork } from '../../stores/network.js';
-import type { NodeDetails } from '../../stores/node-detail.js';
+} from '../../domain/format.ts';
+import type { DatedIncident } from '../../domain/logged-incidents.ts';
+import { type KnownNode, routeLabel, sendingText } from '../../domain/network-view.ts';
+import { absenceDescriptions, absenceReason } from '../../domain/node-state.ts';
+import { markOfText } from '../../domain/proof-text.ts';
+import { useChosenProof } from '../../stores/chosen-proof.ts';
+import { useNetwork } from '../../stores/network.ts';
+import type { NodeDetails } from '../../stores/node-detail.ts';
 import IncidentLink from '../incident/IncidentLink.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import FactList, { type Fact } from './FactList.vue';

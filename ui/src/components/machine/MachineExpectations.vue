@@ -2,12 +2,12 @@
 /** The ports, mounts, routes, resolvers and links that a machine is expected to have, each with a button to retire it. */
 import { computed, reactive, watch } from 'vue';
 import { type ExpectationInfo, printable } from '@starling/contract';
-import { fetchExpectations, requestRetirement } from '../../api/expectations.js';
-import { isNotFound } from '../../api/rest.js';
-import { plainOwnerOf } from '../../domain/plain-words.js';
-import { useAction } from '../../stores/action.js';
-import { usePage } from '../../stores/page.js';
-import { usePoll } from '../../stores/poll.js';
+import { fetchExpectations, requestRetirement } from '../../api/expectations.ts';
+import { isNotFound } from '../../api/rest.ts';
+import { plainOwnerOf } from '../../domain/plain-words.ts';
+import { useAction } from '../../stores/action.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePoll } from '../../stores/poll.ts';
 import SeverityIcon from '../SeverityIcon.vue';
 
 const props = defineProps<{ nodeId: string }>();

@@ -2,13 +2,13 @@
 /** What a machine serves, what it needs on other machines, and who needs it. On Kubernetes, its cordon and taints. */
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
-import { fetchExpectations } from '../../api/expectations.js';
-import { fetchScheduling } from '../../api/rest.js';
-import { plainOwnerOf } from '../../domain/plain-words.js';
-import { isService, pageNameOf } from '../../domain/service-scope.js';
-import { emptyGraph, useGraph } from '../../stores/graph.js';
-import { usePage } from '../../stores/page.js';
-import { usePoll } from '../../stores/poll.js';
+import { fetchExpectations } from '../../api/expectations.ts';
+import { fetchScheduling } from '../../api/rest.ts';
+import { plainOwnerOf } from '../../domain/plain-words.ts';
+import { isService, pageNameOf } from '../../domain/service-scope.ts';
+import { emptyGraph, useGraph } from '../../stores/graph.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePoll } from '../../stores/poll.ts';
 import ServiceLink from '../service/ServiceLink.vue';
 
 const props = defineProps<{ nodeId: string }>();

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The containers and systemd services of a host. Nothing is shown for a node that does not publish them. */
 import { computed, ref } from 'vue';
-import { fetchDecodedRecord, isNotFound } from '../../api/rest.js';
-import { formatSince } from '../../domain/format.js';
-import { hostServiceRows, type HostServices } from '../../domain/host-services.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { usePoll } from '../../stores/poll.js';
+import { fetchDecodedRecord, isNotFound } from '../../api/rest.ts';
+import { formatSince } from '../../domain/format.ts';
+import { hostServiceRows, type HostServices } from '../../domain/host-services.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePoll } from '../../stores/poll.ts';
 import ServiceLink from '../service/ServiceLink.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 

@@ -1,16 +1,16 @@
 <script setup lang="ts">
 /** All values of one node, in groups. Counters are shown as rates. */
 import { computed } from 'vue';
-import { formatMetric, formatQuantity } from '../../domain/format.js';
-import { shownMetric } from '../../domain/metric-choice.js';
-import { groupMetrics } from '../../domain/metric-groups.js';
-import type { KnownNode } from '../../domain/network-view.js';
-import { isDown } from '../../domain/node-state.js';
-import { markOfValue } from '../../domain/proof-text.js';
-import { useChosenProof } from '../../stores/chosen-proof.js';
-import { useNetwork } from '../../stores/network.js';
-import type { NodeDetails } from '../../stores/node-detail.js';
-import { usePage } from '../../stores/page.js';
+import { formatMetric, formatQuantity } from '../../domain/format.ts';
+import { shownMetric } from '../../domain/metric-choice.ts';
+import { groupMetrics } from '../../domain/metric-groups.ts';
+import type { KnownNode } from '../../domain/network-view.ts';
+import { isDown } from '../../domain/node-state.ts';
+import { markOfValue } from '../../domain/proof-text.ts';
+import { useChosenProof } from '../../stores/chosen-proof.ts';
+import { useNetwork } from '../../stores/network.ts';
+import type { NodeDetails } from '../../stores/node-detail.ts';
+import { usePage } from '../../stores/page.ts';
 import AlteredMark from './AlteredMark.vue';
 
 /** `known` has the main metrics, for the past and until the details are there. */

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The name of the chosen member. An altered name is struck out, and followed by the signed name. */
 import { computed } from 'vue';
-import { markOfText } from '../../domain/proof-text.js';
-import type { Proof } from '../../stores/proof.js';
+import { markOfText } from '../../domain/proof-text.ts';
+import type { Proof } from '../../stores/proof.ts';
 import AlteredMark from './AlteredMark.vue';
 
 const props = defineProps<{ name: string; proof: Proof }>();

@@ -2,11 +2,11 @@
 /** Shows the silences of a machine or a service, ends them, and adds a silence. */
 import { type Finding, groupBy, maxSilenceTextBytes, type NodeSummary, printable } from '@starling/contract';
 import { computed, nextTick, ref, useTemplateRef } from 'vue';
-import { formatDateTime } from '../../domain/format.js';
-import { selectsMachine } from '../../domain/machine-silences.js';
-import { useAction } from '../../stores/action.js';
-import { usePage } from '../../stores/page.js';
-import { beginSilence, endSilences, useSilences } from '../../stores/silences.js';
+import { formatDateTime } from '../../domain/format.ts';
+import { selectsMachine } from '../../domain/machine-silences.ts';
+import { useAction } from '../../stores/action.ts';
+import { usePage } from '../../stores/page.ts';
+import { beginSilence, endSilences, useSilences } from '../../stores/silences.ts';
 import LimitedText from '../LimitedText.vue';
 
 /** Each selector becomes one silence. An empty field selects everything. */

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** Takes the place of a machine that the answering node does not list. */
 import { computed } from 'vue';
-import { fetchRevocations } from '../../api/rest.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { usePoll } from '../../stores/poll.js';
+import { fetchRevocations } from '../../api/rest.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePoll } from '../../stores/poll.ts';
 import Notice from '../Notice.vue';
 
 const props = defineProps<{ nodeId: string }>();

@@ -2,10 +2,10 @@
 /** The verdict on the chosen member. It opens into what a signature covers and what not, and then into each check. */
 import { computed, ref } from 'vue';
 import { printable } from '@starling/contract';
-import { formatCount, formatDateTime, formatSpan, inGroups } from '../../domain/format.js';
-import { describeText, describeValue } from '../../domain/proof-text.js';
-import { useNetwork } from '../../stores/network.js';
-import type { Proof } from '../../stores/proof.js';
+import { formatCount, formatDateTime, formatSpan, inGroups } from '../../domain/format.ts';
+import { describeText, describeValue } from '../../domain/proof-text.ts';
+import { useNetwork } from '../../stores/network.ts';
+import type { Proof } from '../../stores/proof.ts';
 
 /** `isInGraph`: the badge stands beside the graph, and not on the member's page. */
 const props = defineProps<{ proof: Proof; isInGraph?: boolean }>();

@@ -1,12 +1,12 @@
 /** Draws values over time with uPlot. All plots share one cursor. */
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
-import { axisEndMs, type PlotContent, type PlotLine } from '../../domain/chart-content.js';
-import { formatDateTime, formatQuantity, formatTimeOfDay } from '../../domain/format.js';
-import { wholeSeconds } from '../../domain/page-url.js';
-import { stackedValues } from '../../domain/series-plot.js';
-import { roundCeiling } from '../../domain/series.js';
-import type { Period } from '../../domain/view-history.js';
+import { axisEndMs, type PlotContent, type PlotLine } from '../../domain/chart-content.ts';
+import { formatDateTime, formatQuantity, formatTimeOfDay } from '../../domain/format.ts';
+import { wholeSeconds } from '../../domain/page-url.ts';
+import { stackedValues } from '../../domain/series-plot.ts';
+import { roundCeiling } from '../../domain/series.ts';
+import type { Period } from '../../domain/view-history.ts';
 
 export interface PlotListener {
   /** Null when the pointer has left. */

@@ -5,7 +5,7 @@
  */
 import { computed, onMounted, onUnmounted, reactive, ref, shallowRef, useTemplateRef, watch, watchEffect } from 'vue';
 import { formatRoundSpan, printable, type RuleSetting, type SeriesResponse } from '@starling/contract';
-import { request, urlOf } from '../../api/rest.js';
+import { request, urlOf } from '../../api/rest.ts';
 import {
   type AlertPreview,
   askSingleSeries,
@@ -14,8 +14,8 @@ import {
   isPartial,
   seriesCountOf,
   type SingleSeries,
-} from '../../domain/alert-preview.js';
-import { formatDateTime } from '../../domain/format.js';
+} from '../../domain/alert-preview.ts';
+import { formatDateTime } from '../../domain/format.ts';
 import {
   type AlertDraft,
   type AlertQuestion,
@@ -25,14 +25,14 @@ import {
   ruleFieldsOf,
   thresholdOf,
   whereOf,
-} from '../../domain/rule-form.js';
-import { freeNameOf } from '../../domain/setup-steps.js';
-import type { Period } from '../../domain/view-history.js';
-import { useAction } from '../../stores/action.js';
-import { pageTimeMs } from '../../stores/clock.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { usePolicyEditing } from '../../stores/policy.js';
+} from '../../domain/rule-form.ts';
+import { freeNameOf } from '../../domain/setup-steps.ts';
+import type { Period } from '../../domain/view-history.ts';
+import { useAction } from '../../stores/action.ts';
+import { pageTimeMs } from '../../stores/clock.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePolicyEditing } from '../../stores/policy.ts';
 import FieldProblem from '../FieldProblem.vue';
 import RuleRemovalDialog from '../policy/RuleRemovalDialog.vue';
 import CommandSteps from '../settings/CommandSteps.vue';

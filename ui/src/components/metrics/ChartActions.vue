@@ -2,8 +2,8 @@
 /** Takes a chart elsewhere: as a table for a spreadsheet, or as a link. */
 import { csvMediaType, seriesCsv, type SeriesResponse } from '@starling/contract';
 import { useClipboard } from '@vueuse/core';
-import type { Period } from '../../domain/view-history.js';
-import { usePage } from '../../stores/page.js';
+import type { Period } from '../../domain/view-history.ts';
+import { usePage } from '../../stores/page.ts';
 
 const props = defineProps<{ response: SeriesResponse; period: Period }>();
 const page = usePage();

@@ -2,10 +2,10 @@
 /** The legend of a large chart: each line with its value at the cursor, and with its change or its mean. */
 import { computed } from 'vue';
 import type { SeriesResponse } from '@starling/contract';
-import { legendOf, type PlotContent } from '../../domain/chart-content.js';
-import { formatQuantity, formatSince } from '../../domain/format.js';
-import { changeOf, summarize, summaryKindOf } from '../../domain/series-plot.js';
-import { pageTimeMs } from '../../stores/clock.js';
+import { legendOf, type PlotContent } from '../../domain/chart-content.ts';
+import { formatQuantity, formatSince } from '../../domain/format.ts';
+import { changeOf, summarize, summaryKindOf } from '../../domain/series-plot.ts';
+import { pageTimeMs } from '../../stores/clock.ts';
 
 const props = defineProps<{ content: PlotContent; cursorMs: number | null; response: SeriesResponse }>();
 const summary = computed(() => summaryKindOf(props.response));

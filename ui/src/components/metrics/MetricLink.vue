@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A link to a chart on the page "Metrics". */
-import type { ChartAddress } from '../../domain/series-question.js';
-import { usePage } from '../../stores/page.js';
+import type { ChartAddress } from '../../domain/series-question.ts';
+import { usePage } from '../../stores/page.ts';
 
 defineProps<{ address: Partial<ChartAddress> }>();
 const page = usePage();

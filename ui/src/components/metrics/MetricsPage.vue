@@ -2,23 +2,23 @@
 /** The page "Metrics": one chart of any metric. The address of the page holds everything that the user has chosen. */
 import { computed, defineAsyncComponent, onMounted, ref, shallowRef, useTemplateRef } from 'vue';
 import { isAgeOfTimestamp, printable, type SeriesResponse } from '@starling/contract';
-import type { AlertPreview } from '../../domain/alert-preview.js';
-import { changesOfChart, siteOfChart, ticksOf } from '../../domain/chart-changes.js';
-import type { PlotTick } from '../../domain/chart-content.js';
-import type { AlertDraft } from '../../domain/rule-form.js';
+import type { AlertPreview } from '../../domain/alert-preview.ts';
+import { changesOfChart, siteOfChart, ticksOf } from '../../domain/chart-changes.ts';
+import type { PlotTick } from '../../domain/chart-content.ts';
+import type { AlertDraft } from '../../domain/rule-form.ts';
 import {
   addressOfQuestion,
   checkDuration,
   questionOfAddress,
   serviceCpu,
   serviceMemory,
-} from '../../domain/series-question.js';
-import { useRecentChanges } from '../../stores/changes.js';
-import { useChartWindow } from '../../stores/chart-window.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { useMetricList } from '../../stores/series.js';
-import { useServicePast } from '../../stores/service-past.js';
+} from '../../domain/series-question.ts';
+import { useRecentChanges } from '../../stores/changes.ts';
+import { useChartWindow } from '../../stores/chart-window.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { useMetricList } from '../../stores/series.ts';
+import { useServicePast } from '../../stores/service-past.ts';
 import ChartActions from './ChartActions.vue';
 import MetricLink from './MetricLink.vue';
 import QuestionMenus from './QuestionMenus.vue';

@@ -2,8 +2,8 @@
 /** Takes the place of the list of services at a past moment: what used the CPU and the memory in the hour up to then. */
 import { computed } from 'vue';
 import { refDebounced } from '@vueuse/core';
-import { chartRanges } from '../../domain/series.js';
-import { usePage } from '../../stores/page.js';
+import { chartRanges } from '../../domain/series.ts';
+import { usePage } from '../../stores/page.ts';
 import UsageCharts from './UsageCharts.vue';
 
 const page = usePage();

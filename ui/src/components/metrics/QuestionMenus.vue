@@ -2,9 +2,9 @@
 /** The menus that choose what a chart shows: the metric, what gets a line, the machines, and the labels. */
 import { computed } from 'vue';
 import { compareNames, eachSeries, type ListedSeriesMetric, printable } from '@starling/contract';
-import { printedUnit } from '../../domain/format.js';
-import { groupMetrics } from '../../domain/metric-groups.js';
-import { nameOf, selectorOfNode } from '../../domain/network-view.js';
+import { printedUnit } from '../../domain/format.ts';
+import { groupMetrics } from '../../domain/metric-groups.ts';
+import { nameOf, selectorOfNode } from '../../domain/network-view.ts';
 import {
   firstGroupingOf,
   groupingOfLabel,
@@ -14,9 +14,9 @@ import {
   usualGroupingOf,
   valuesInFilter,
   withLabel,
-} from '../../domain/series-question.js';
-import { useNetwork } from '../../stores/network.js';
-import { steadyComputed } from '../../stores/steady.js';
+} from '../../domain/series-question.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { steadyComputed } from '../../stores/steady.ts';
 import ChoiceMenu from '../ChoiceMenu.vue';
 
 const props = defineProps<{ question: SeriesQuestion; title: string; metrics: readonly ListedSeriesMetric[] }>();

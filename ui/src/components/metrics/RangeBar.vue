@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** Chooses the time that the charts of a page show. */
-import { formatSince } from '../../domain/format.js';
-import { type ChartRange, chartRangeNames, chartRanges } from '../../domain/series.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
+import { formatSince } from '../../domain/format.ts';
+import { type ChartRange, chartRangeNames, chartRanges } from '../../domain/series.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
 
 defineProps<{ range: ChartRange }>();
 const network = useNetwork();

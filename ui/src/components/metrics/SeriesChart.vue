@@ -6,21 +6,21 @@
 import { computed, ref, useTemplateRef } from 'vue';
 import { describeFlaws, printable, type SeriesResponse } from '@starling/contract';
 import { useElementVisibility } from '@vueuse/core';
-import type { PlotBand, PlotTick } from '../../domain/chart-content.js';
-import { formatQuantity, formatSince } from '../../domain/format.js';
-import { croppedSeries, emptyPlot, perMinute, plotOfSeries, summarize } from '../../domain/series-plot.js';
+import type { PlotBand, PlotTick } from '../../domain/chart-content.ts';
+import { formatQuantity, formatSince } from '../../domain/format.ts';
+import { croppedSeries, emptyPlot, perMinute, plotOfSeries, summarize } from '../../domain/series-plot.ts';
 import {
   addressOfQuestion,
   checkDuration,
   type SeriesQuestion,
   usualGroupingOf,
-} from '../../domain/series-question.js';
-import type { Period } from '../../domain/view-history.js';
-import { pageTimeMs } from '../../stores/clock.js';
-import type { HistoryWindow } from '../../stores/machine-history.js';
-import { usePage } from '../../stores/page.js';
-import { telemetryOnlyText } from '../../stores/network.js';
-import { useSeries } from '../../stores/series.js';
+} from '../../domain/series-question.ts';
+import type { Period } from '../../domain/view-history.ts';
+import { pageTimeMs } from '../../stores/clock.ts';
+import type { HistoryWindow } from '../../stores/machine-history.ts';
+import { usePage } from '../../stores/page.ts';
+import { telemetryOnlyText } from '../../stores/network.ts';
+import { useSeries } from '../../stores/series.ts';
 import ChangeList from '../machine/ChangeList.vue';
 import ChartCard from '../machine/ChartCard.vue';
 import LegendTable from './LegendTable.vue';

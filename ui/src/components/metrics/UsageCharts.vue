@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The CPU and the memory of the largest services, as two charts in the grid of a page. */
-import { questionOf, serviceCpu, serviceMemory } from '../../domain/series-question.js';
-import type { Period } from '../../domain/view-history.js';
-import type { HistoryWindow } from '../../stores/machine-history.js';
+import { questionOf, serviceCpu, serviceMemory } from '../../domain/series-question.ts';
+import type { Period } from '../../domain/view-history.ts';
+import type { HistoryWindow } from '../../stores/machine-history.ts';
 import SeriesChart from './SeriesChart.vue';
 
 /** An empty `node` stands for all machines. */

@@ -11,8 +11,8 @@ import {
   printable,
   proposeMute,
 } from '@starling/contract';
-import { useNetwork } from '../../stores/network.js';
-import { usePolicyEditing } from '../../stores/policy.js';
+import { useNetwork } from '../../stores/network.ts';
+import { usePolicyEditing } from '../../stores/policy.ts';
 import LimitedText from '../LimitedText.vue';
 import PolicyEditDialog from './PolicyEditDialog.vue';
 

@@ -2,7 +2,7 @@
 /** Lists the mutes of the policy, each with a button that removes it. Shows nothing without a mute. */
 import { ref } from 'vue';
 import { describeMute, printable } from '@starling/contract';
-import { usePolicyEditing } from '../../stores/policy.js';
+import { usePolicyEditing } from '../../stores/policy.ts';
 import UnmuteDialog from './UnmuteDialog.vue';
 
 const { mutes } = usePolicyEditing();

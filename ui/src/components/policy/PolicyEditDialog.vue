@@ -3,9 +3,9 @@
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue';
 import { describeReferences, isAddition, linesOfEdit, type PolicyEdit } from '@starling/contract';
 import { useClipboard } from '@vueuse/core';
-import { useAction } from '../../stores/action.js';
-import { telemetryOnlyText } from '../../stores/network.js';
-import type { PolicyEditing } from '../../stores/policy.js';
+import { useAction } from '../../stores/action.ts';
+import { telemetryOnlyText } from '../../stores/network.ts';
+import type { PolicyEditing } from '../../stores/policy.ts';
 
 const props = defineProps<{
   title: string;

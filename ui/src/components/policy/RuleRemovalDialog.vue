@@ -2,8 +2,8 @@
 /** Removes a rule, or gives a default rule its defaults back. The dialog shows the rule as it is now. */
 import { computed } from 'vue';
 import { printable, type RuleSetting } from '@starling/contract';
-import { describeThresholds } from '../../domain/rule-form.js';
-import type { PolicyEditing } from '../../stores/policy.js';
+import { describeThresholds } from '../../domain/rule-form.ts';
+import type { PolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from './PolicyEditDialog.vue';
 
 const props = defineProps<{ rule: RuleSetting; unit: string; editing: PolicyEditing }>();

@@ -2,9 +2,9 @@
 /** Asks for the new thresholds of one rule, and sends only the changed thresholds. */
 import { computed } from 'vue';
 import { printable, type RuleSetting } from '@starling/contract';
-import { describeImpossible, directionOf, scaleOf, thresholdOf, typedOf } from '../../domain/rule-form.js';
-import { useEditedValue } from '../../stores/edited-value.js';
-import type { PolicyEditing } from '../../stores/policy.js';
+import { describeImpossible, directionOf, scaleOf, thresholdOf, typedOf } from '../../domain/rule-form.ts';
+import { useEditedValue } from '../../stores/edited-value.ts';
+import type { PolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from './PolicyEditDialog.vue';
 import ThresholdField from './ThresholdField.vue';
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The field for one threshold of a rule, with the reason why its value is refused, or with the choice in a conflict. */
 import { useTemplateRef } from 'vue';
-import type { EditedValue } from '../../stores/edited-value.js';
+import type { EditedValue } from '../../stores/edited-value.ts';
 import ConflictChoice from '../ConflictChoice.vue';
 import FieldProblem from '../FieldProblem.vue';
 

@@ -2,7 +2,7 @@
 /** Removes a mute from the policy. */
 import { computed } from 'vue';
 import { describeMute } from '@starling/contract';
-import { usePolicyEditing } from '../../stores/policy.js';
+import { usePolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from './PolicyEditDialog.vue';
 
 const props = defineProps<{ name: string }>();

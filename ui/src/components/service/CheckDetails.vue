@@ -2,9 +2,9 @@
 /** One check: its state, its availability, and a strip of the last day for each place that probes it. */
 import { computed } from 'vue';
 import { type CheckInfo, type ChecksResponse, durationText } from '@starling/contract';
-import { availabilityText, certificateText, isNamedAfterContainer } from '../../domain/check-rows.js';
-import { formatSince, formatSpan } from '../../domain/format.js';
-import { usePage } from '../../stores/page.js';
+import { availabilityText, certificateText, isNamedAfterContainer } from '../../domain/check-rows.ts';
+import { formatSince, formatSpan } from '../../domain/format.ts';
+import { usePage } from '../../stores/page.ts';
 import CheckIcon from './CheckIcon.vue';
 import CheckStrip from './CheckStrip.vue';
 import MonthlyUptime from './MonthlyUptime.vue';

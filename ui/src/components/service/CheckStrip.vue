@@ -2,7 +2,7 @@
 /** The last day of a check, as one bar for each slot. */
 import { computed } from 'vue';
 import type { ChecksResponse } from '@starling/contract';
-import { describeStrip } from '../../domain/check-rows.js';
+import { describeStrip } from '../../domain/check-rows.ts';
 import ResultStrip from './ResultStrip.vue';
 
 const props = defineProps<{ strip: string; isDown: boolean; answer: ChecksResponse }>();

@@ -3,13 +3,13 @@
 import { computed, useTemplateRef } from 'vue';
 import { groupBy, withoutDetails } from '@starling/contract';
 import { useElementSize } from '@vueuse/core';
-import { isNarrow, layoutPicture } from '../../domain/dependency-layout.js';
-import { type Box, type DependencyMap, partOfMap } from '../../domain/dependency-map.js';
-import { formatCount } from '../../domain/format.js';
-import type { Area } from '../../domain/graph-layout.js';
-import { hasWords } from '../../domain/incident-text.js';
-import { pageOfRow, type ServiceRow } from '../../domain/service-rows.js';
-import { usePage } from '../../stores/page.js';
+import { isNarrow, layoutPicture } from '../../domain/dependency-layout.ts';
+import { type Box, type DependencyMap, partOfMap } from '../../domain/dependency-map.ts';
+import { formatCount } from '../../domain/format.ts';
+import type { Area } from '../../domain/graph-layout.ts';
+import { hasWords } from '../../domain/incident-text.ts';
+import { pageOfRow, type ServiceRow } from '../../domain/service-rows.ts';
+import { usePage } from '../../stores/page.ts';
 import ServiceLink from './ServiceLink.vue';
 
 const props = defineProps<{ map: DependencyMap; rows: readonly ServiceRow[] }>();

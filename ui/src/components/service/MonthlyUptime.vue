@@ -2,10 +2,10 @@
 /** The uptime of a check in each calendar month. */
 import { computed } from 'vue';
 import { formatRoundSpan } from '@starling/contract';
-import { fetchCheck } from '../../api/rest.js';
-import { availabilityText } from '../../domain/check-rows.js';
-import { usePage } from '../../stores/page.js';
-import { usePoll } from '../../stores/poll.js';
+import { fetchCheck } from '../../api/rest.ts';
+import { availabilityText } from '../../domain/check-rows.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePoll } from '../../stores/poll.ts';
 
 const props = defineProps<{ name: string }>();
 const page = usePage();

@@ -2,9 +2,9 @@
 /** The pods of one workload: where each runs, how it last ended, and what it uses of its limits. */
 import { computed } from 'vue';
 import { type PodsResponse, printable } from '@starling/contract';
-import { formatCount, formatQuantity, formatSince } from '../../domain/format.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
+import { formatCount, formatQuantity, formatSince } from '../../domain/format.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
 import SeverityIcon from '../SeverityIcon.vue';
 
 type Pod = PodsResponse['pods'][number];

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Draws one bar for each digit of a strip. `text` describes the strip for a screen reader. */
-import { runsOf } from '../../domain/check-rows.js';
+import { runsOf } from '../../domain/check-rows.ts';
 
 defineProps<{ strip: string; text: string }>();
 </script>

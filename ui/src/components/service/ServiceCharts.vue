@@ -2,13 +2,13 @@
 /** The past of one service, with its own changes and incidents: what its visitors got, and what it used. */
 import { computed, ref } from 'vue';
 import { filterOf, printable, type ServicePast } from '@starling/contract';
-import { ticksOf } from '../../domain/chart-changes.js';
-import type { PlotBand } from '../../domain/chart-content.js';
-import { firstGroupingOf, isBuiltIn, questionOf } from '../../domain/series-question.js';
-import type { ChartRange } from '../../domain/series.js';
-import type { HistoryWindow } from '../../stores/machine-history.js';
-import { usePage } from '../../stores/page.js';
-import { useMetricList } from '../../stores/series.js';
+import { ticksOf } from '../../domain/chart-changes.ts';
+import type { PlotBand } from '../../domain/chart-content.ts';
+import { firstGroupingOf, isBuiltIn, questionOf } from '../../domain/series-question.ts';
+import type { ChartRange } from '../../domain/series.ts';
+import type { HistoryWindow } from '../../stores/machine-history.ts';
+import { usePage } from '../../stores/page.ts';
+import { useMetricList } from '../../stores/series.ts';
 import RangeBar from '../metrics/RangeBar.vue';
 import SeriesChart from '../metrics/SeriesChart.vue';
 

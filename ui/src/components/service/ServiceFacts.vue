@@ -3,8 +3,8 @@
 import { computed } from 'vue';
 import { decodeUnit, printable } from '@starling/contract';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
-import { formatCount } from '../../domain/format.js';
-import { cpuText, memoryText, type ServiceRow } from '../../domain/service-rows.js';
+import { formatCount } from '../../domain/format.ts';
+import { cpuText, memoryText, type ServiceRow } from '../../domain/service-rows.ts';
 import SeverityIcon from '../SeverityIcon.vue';
 import MinuteStrip from './MinuteStrip.vue';
 

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** What runs here: one row for each site, container, unit, workload and job, with the failing services first. */
 import { computed, ref } from 'vue';
-import { availabilityText } from '../../domain/check-rows.js';
-import { formatCount } from '../../domain/format.js';
-import { cpuText, isOwnService, memoryText, pageOfRow, type ServiceRow } from '../../domain/service-rows.js';
-import { useNetwork } from '../../stores/network.js';
+import { availabilityText } from '../../domain/check-rows.ts';
+import { formatCount } from '../../domain/format.ts';
+import { cpuText, isOwnService, memoryText, pageOfRow, type ServiceRow } from '../../domain/service-rows.ts';
+import { useNetwork } from '../../stores/network.ts';
 import SeverityIcon from '../SeverityIcon.vue';
 import MinuteStrip from './MinuteStrip.vue';
 import ServiceLink from './ServiceLink.vue';

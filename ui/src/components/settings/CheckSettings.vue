@@ -2,12 +2,12 @@
 /** The typed checks, each with a button that removes it, and the form that tries and adds a check. */
 import { computed, ref, useTemplateRef, watch } from 'vue';
 import { durationText, printable } from '@starling/contract';
-import { tryCheck } from '../../api/rest.js';
-import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.js';
-import { useAction } from '../../stores/action.js';
-import { useChecks } from '../../stores/checks.js';
-import { usePage } from '../../stores/page.js';
-import type { PolicyEditing } from '../../stores/policy.js';
+import { tryCheck } from '../../api/rest.ts';
+import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.ts';
+import { useAction } from '../../stores/action.ts';
+import { useChecks } from '../../stores/checks.ts';
+import { usePage } from '../../stores/page.ts';
+import type { PolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from '../policy/PolicyEditDialog.vue';
 import CheckIcon from '../service/CheckIcon.vue';
 import ServiceLink from '../service/ServiceLink.vue';

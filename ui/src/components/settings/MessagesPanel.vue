@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Says on the first screen whether an outage would reach anybody. */
-import { useReceivers } from '../../stores/receivers.js';
+import { useReceivers } from '../../stores/receivers.ts';
 import PageLink from '../PageLink.vue';
 import ReceiverLines from './ReceiverLines.vue';
 import TestMessage from './TestMessage.vue';

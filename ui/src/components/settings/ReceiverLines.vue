@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Who gets the messages, which deliveries fail, and where the senders differ. */
 import { listOf } from '@starling/contract';
-import type { ReceiverSummary } from '../../domain/receivers.js';
+import type { ReceiverSummary } from '../../domain/receivers.ts';
 import SeverityIcon from '../SeverityIcon.vue';
 
 defineProps<{ summary: ReceiverSummary }>();

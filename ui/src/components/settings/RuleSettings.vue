@@ -2,10 +2,10 @@
 /** The rules of the policy and the default thresholds, each with the buttons that change it. */
 import { computed, reactive, ref, shallowRef, watch } from 'vue';
 import { printable, type RuleSetting, type SeriesListResponse } from '@starling/contract';
-import { request, urlOf } from '../../api/rest.js';
-import { describeThresholds, unitOfRule } from '../../domain/rule-form.js';
-import { usePage } from '../../stores/page.js';
-import type { PolicyEditing } from '../../stores/policy.js';
+import { request, urlOf } from '../../api/rest.ts';
+import { describeThresholds, unitOfRule } from '../../domain/rule-form.ts';
+import { usePage } from '../../stores/page.ts';
+import type { PolicyEditing } from '../../stores/policy.ts';
 import RuleRemovalDialog from '../policy/RuleRemovalDialog.vue';
 import ThresholdDialog from '../policy/ThresholdDialog.vue';
 

@@ -5,16 +5,16 @@
  */
 import { computed, ref, useTemplateRef, watch } from 'vue';
 import { compareNames, printable, stepsFor } from '@starling/contract';
-import { formatCount, formatDateTime } from '../../domain/format.js';
-import { nameOf } from '../../domain/network-view.js';
-import { isDown } from '../../domain/node-state.js';
-import { useAction } from '../../stores/action.js';
-import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
-import { usePolicyEditing } from '../../stores/policy.js';
-import { useReceivers } from '../../stores/receivers.js';
-import { endSilences, useSilences } from '../../stores/silences.js';
-import { steadyComputed } from '../../stores/steady.js';
+import { formatCount, formatDateTime } from '../../domain/format.ts';
+import { nameOf } from '../../domain/network-view.ts';
+import { isDown } from '../../domain/node-state.ts';
+import { useAction } from '../../stores/action.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { usePolicyEditing } from '../../stores/policy.ts';
+import { useReceivers } from '../../stores/receivers.ts';
+import { endSilences, useSilences } from '../../stores/silences.ts';
+import { steadyComputed } from '../../stores/steady.ts';
 import ForgetButton from '../machine/ForgetButton.vue';
 import MuteList from '../policy/MuteList.vue';
 import StateIcon from '../StateIcon.vue';

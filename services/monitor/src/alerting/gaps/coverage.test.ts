@@ -11,18 +11,18 @@ import {
   sinceMs,
   usualNames,
   viewOf,
-} from '../../../../../test/documents/examples/scene.js';
+} from '../../../../../test/documents/examples/scene.ts';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
-import { completeFinding } from '../../core/findings/finder.js';
-import { findingKinds } from '../../core/findings/finding-kinds.js';
-import { quietIf } from '../../core/findings/quiet.js';
-import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
-import { notificationsKind, receiversKind, senderKind } from '../../records/notification-records.js';
-import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { Coverage } from './coverage.js';
-import { sightFindings } from './findings.js';
-import { addGapMetrics } from './node.js';
-import { gapCauses } from './sources.js';
+import { completeFinding } from '../../core/findings/finder.ts';
+import { findingKinds } from '../../core/findings/finding-kinds.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
+import { type Entrance, entrancesKind } from '../../records/entrances/record.ts';
+import { notificationsKind, receiversKind, senderKind } from '../../records/notification-records.ts';
+import { workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { Coverage } from './coverage.ts';
+import { sightFindings } from './findings.ts';
+import { addGapMetrics } from './node.ts';
+import { gapCauses } from './sources.ts';
 
 const lost = { what: 'ports', reason: 'EACCES', reasonName: 'unreadable', sinceMs, isLost: true };
 

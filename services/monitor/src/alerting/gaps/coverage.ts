@@ -19,17 +19,17 @@ import {
 import type { Authority } from '@starling/runtime/certificates';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects, unprobedSubject } from '@starling/telemetry/records/blind-spots';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
-import { outsideProbersOf } from '../../core/policy/outside-probers.js';
-import { containerStatesKind } from '../../records/container-states.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import { receiptsKind } from '../common/receipts-record.js';
-import { countersBySite } from '../../records/request-counts.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
+import { outsideProbersOf } from '../../core/policy/outside-probers.ts';
+import { containerStatesKind } from '../../records/container-states.ts';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
+import { receiptsKind } from '../common/receipts-record.ts';
+import { countersBySite } from '../../records/request-counts.ts';
 import { restartsKind } from '@starling/telemetry/records/restarts';
-import { describeGaps, type Gap, gapOf } from './gap.js';
-import { SiteChecks } from './site-checks.js';
+import { describeGaps, type Gap, gapOf } from './gap.ts';
+import { SiteChecks } from './site-checks.ts';
 import {
   blindSpotGaps,
   clusterGaps,
@@ -42,7 +42,7 @@ import {
   unmeasuredMetric,
   unmonitoredGaps,
   wholeClusterGaps,
-} from './sources.js';
+} from './sources.ts';
 import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
 
 /** What the given machines are expected to have. */

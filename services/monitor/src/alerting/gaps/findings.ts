@@ -1,10 +1,10 @@
 /** Turns the losses of all nodes into warnings. */
 import { gapReasonOf, groupBy, listOf, placeOfGap } from '@starling/contract';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { entrancesKind } from '../../records/entrances/record.js';
-import { describeGaps, type Gap } from './gap.js';
-import { blindSpotGaps, siteGaps } from './sources.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { entrancesKind } from '../../records/entrances/record.ts';
+import { describeGaps, type Gap } from './gap.ts';
+import { blindSpotGaps, siteGaps } from './sources.ts';
 
 /** The losses of each day are a finding of their own, so that an old warning cannot cover a new loss for long. */
 export function sightFindings(view: FinderView): FindingDraft[] {

@@ -1,5 +1,5 @@
 /** The finding that tells of a loss of sight. */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const coverageKinds: FindingKinds = {
   'no-longer-watched': {

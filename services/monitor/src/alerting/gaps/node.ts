@@ -16,12 +16,12 @@ import { addScrapedMetric, type Registry } from '@starling/http';
 import { noteUngossiped } from '@starling/telemetry/measuring/ungossiped';
 import type { SightMemory } from '@starling/telemetry/records/blind-spots';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Provider } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { Provider } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { Coverage, coverageHandlers, type CoverageSources } from './coverage.js';
-import { sightFindings } from './findings.js';
-import type { Gap } from './gap.js';
+import { Coverage, coverageHandlers, type CoverageSources } from './coverage.ts';
+import { sightFindings } from './findings.ts';
+import type { Gap } from './gap.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 export const sightFile: StateDeclaration<SightMemory> = {

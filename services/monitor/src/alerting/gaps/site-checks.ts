@@ -1,8 +1,8 @@
 /** Relates the declared sites to the checks of the policy: a check closes a gap of its site, and a public name should have one. */
 import { type GapInfo, gapReasonOf } from '@starling/contract';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { isDomainName, isPublicDomainName } from '../../records/entrances/public-name.js';
-import type { Gap } from './gap.js';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { isDomainName, isPublicDomainName } from '../../records/entrances/public-name.ts';
+import type { Gap } from './gap.ts';
 
 type ProposedCheck = NonNullable<GapInfo['check']>;
 

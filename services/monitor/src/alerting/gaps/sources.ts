@@ -12,19 +12,19 @@ import {
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects } from '@starling/telemetry/records/blind-spots';
 import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
-import type { FinderView } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { containerStatesKind } from '../../records/container-states.js';
-import { isInContainerText } from '../../records/earlier-texts.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import { describeMissingPage } from '../../records/entrances/missing-page.js';
-import { entrancesKind } from '../../records/entrances/record.js';
-import { unwatchedSites } from '../../records/entrances/unwatched.js';
-import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { workloadCoverage } from '../../records/kubernetes/reported-clusters.js';
-import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { senderKind } from '../../records/notification-records.js';
-import { type Gap, gapOf } from './gap.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { containerStatesKind } from '../../records/container-states.ts';
+import { isInContainerText } from '../../records/earlier-texts.ts';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import { describeMissingPage } from '../../records/entrances/missing-page.ts';
+import { entrancesKind } from '../../records/entrances/record.ts';
+import { unwatchedSites } from '../../records/entrances/unwatched.ts';
+import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
+import { workloadCoverage } from '../../records/kubernetes/reported-clusters.ts';
+import { workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { senderKind } from '../../records/notification-records.ts';
+import { type Gap, gapOf } from './gap.ts';
 
 /**
  * The findings that tell of a gap themselves, by their cause. The list shows such a finding with its advice, and sends no

@@ -1,8 +1,8 @@
 /** Tells apart addresses that have the same type and host, such as two Slack channels, without revealing them. */
 import { createHash } from 'node:crypto';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import type { NamedAddress } from '../../core/feature/receiver-transport.js';
-import { receiptLimits } from '../common/receipts-record.js';
+import type { NamedAddress } from '../../core/feature/receiver-transport.ts';
+import { receiptLimits } from '../common/receipts-record.ts';
 
 /** An address is a secret, and every member reads the checksum. So the checksum has only 8 bits, which confirm no guess. */
 function hashOf({ href }: URL): number {

@@ -1,7 +1,7 @@
 import { decodeText, describeIgnoredSettings, readTable, setting } from '@starling/runtime';
 import { describe, expect, it } from 'vitest';
-import { readHeartbeatAddress, readSinks } from './addresses.js';
-import { parseHeaders } from './headers-file.js';
+import { readHeartbeatAddress, readSinks } from './addresses.ts';
+import { parseHeaders } from './headers-file.ts';
 
 function sinksOf(text: string) {
   const sinks = readSinks(text);

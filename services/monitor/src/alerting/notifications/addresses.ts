@@ -1,12 +1,12 @@
 /** Parses the configured notification addresses. They often contain secrets, so error messages never quote them. */
 import { groupBy } from '@starling/contract';
 import type { Result } from '@starling/gossip';
-import type { NamedAddress } from '../../core/feature/receiver-transport.js';
-import { receiverNamePattern } from '../../records/notification-records.js';
-import { distinctChecksumsOf } from './address-checksum.js';
-import { isMailUrl } from './mail-address.js';
-import type { Receiver } from './receiver.js';
-import * as listedReceivers from './receivers/index.js';
+import type { NamedAddress } from '../../core/feature/receiver-transport.ts';
+import { receiverNamePattern } from '../../records/notification-records.ts';
+import { distinctChecksumsOf } from './address-checksum.ts';
+import { isMailUrl } from './mail-address.ts';
+import type { Receiver } from './receiver.ts';
+import * as listedReceivers from './receivers/index.ts';
 
 export const receivers: readonly Receiver[] = Object.values(listedReceivers);
 

@@ -1,13 +1,13 @@
 /** Publishes what this node knows while it is behind a cut, and reads what other nodes have published (records/cut-record.ts). */
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
-import type { Problem, Problems } from '../../core/incidents/problem.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { cutKind, type LineState, type UnheardFault } from '../../records/cut-record.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import { sideOf } from '../../records/side.js';
-import type { Line } from './line.js';
-import { ToldCounts } from './told-counts.js';
-import { HandedInFaults, UnheardFaults } from './unheard-faults.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
+import type { Problem, Problems } from '../../core/incidents/problem.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { cutKind, type LineState, type UnheardFault } from '../../records/cut-record.ts';
+import { notificationsKind } from '../../records/notification-records.ts';
+import { sideOf } from '../../records/side.ts';
+import type { Line } from './line.ts';
+import { ToldCounts } from './told-counts.ts';
+import { HandedInFaults, UnheardFaults } from './unheard-faults.ts';
 
 type Options = Needs<'publish' | 'network' | 'problems' | 'policy' | 'withSilences' | 'clock' | 'guard'>;
 

@@ -4,13 +4,13 @@
  */
 import { type Finding, startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { FinderView } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { cutKind } from '../../records/cut-record.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import type { MessageItem } from './message.js';
-import type { SenderView } from './sender-view.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { cutKind } from '../../records/cut-record.ts';
+import { notificationsKind } from '../../records/notification-records.ts';
+import type { MessageItem } from './message.ts';
+import type { SenderView } from './sender-view.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
 
 /** The built-in rule that fires when notifications cannot be delivered. */
 export const failureRule = 'notifications-failing';

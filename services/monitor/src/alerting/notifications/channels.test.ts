@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { receiptsKind } from '../common/receipts-record.js';
-import { checksumOf } from './address-checksum.js';
-import { readSinks } from './addresses.js';
-import { SenderNetwork } from './notifier.fixture.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { receiptsKind } from '../common/receipts-record.ts';
+import { checksumOf } from './address-checksum.ts';
+import { readSinks } from './addresses.ts';
+import { SenderNetwork } from './notifier.fixture.ts';
 
 const first = 'slack:http://server/chat';
 const second = 'slack:http://server/other';

@@ -7,13 +7,13 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeId, Now } from '@starling/gossip';
-import type { OwedReceipt, Receipt } from '../common/receipts-record.js';
-import { sinkIdOf, type SinkIdentity } from './addresses.js';
-import type { DeliveryQueue } from './delivery-queue.js';
-import type { Announcement, Restatement } from './notification-plan.js';
-import { ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
-import type { SenderView } from './sender-view.js';
-import { turnMs, Turns } from './turns.js';
+import type { OwedReceipt, Receipt } from '../common/receipts-record.ts';
+import { sinkIdOf, type SinkIdentity } from './addresses.ts';
+import type { DeliveryQueue } from './delivery-queue.ts';
+import type { Announcement, Restatement } from './notification-plan.ts';
+import { ownNoteOf, receiptKeysOf, type Receipts } from './receipts.ts';
+import type { SenderView } from './sender-view.ts';
+import { turnMs, Turns } from './turns.ts';
 
 interface Debt {
   readonly receipt: Receipt;

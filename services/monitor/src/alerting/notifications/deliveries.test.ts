@@ -1,10 +1,10 @@
 import type { Finding } from '@starling/contract';
 import { fromHex } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { Deliveries } from './deliveries.js';
-import type { Notified } from '../../records/notification-records.js';
-import { keyOf } from './told-counts.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { Deliveries } from './deliveries.ts';
+import type { Notified } from '../../records/notification-records.ts';
+import { keyOf } from './told-counts.ts';
 
 const full = findingOf('db', 'filesystem-full');
 const busy = findingOf('db', 'cpu-busy');

@@ -1,14 +1,14 @@
 /** Works out who was notified about each finding, from what the notifying nodes publish about their sent messages. */
 import { type Finding, printable } from '@starling/contract';
 import { BoundedMap, type NodeId, toHex } from '@starling/gossip';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { Notified } from '../../records/notification-records.js';
-import type { ReceiptsRecord } from '../common/receipts-record.js';
-import { channelIdOf, receiverNameOf } from './addresses.js';
-import { alertCounters } from './problem-news.js';
-import { lacksAlert, receiptKeysOf, Receipts } from './receipts.js';
-import { accepts, type Addressee, addresseesOf } from './recipients.js';
-import { keyOf, leftOutKeyOf, maxProblems } from './told-counts.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { Notified } from '../../records/notification-records.ts';
+import type { ReceiptsRecord } from '../common/receipts-record.ts';
+import { channelIdOf, receiverNameOf } from './addresses.ts';
+import { alertCounters } from './problem-news.ts';
+import { lacksAlert, receiptKeysOf, Receipts } from './receipts.ts';
+import { accepts, type Addressee, addresseesOf } from './recipients.ts';
+import { keyOf, leftOutKeyOf, maxProblems } from './told-counts.ts';
 
 /** Maximum number of notification destinations that are listed on one finding. */
 const maxReceivers = 8;

@@ -2,10 +2,10 @@
  * The queue of notifications for one destination, with rate limiting and retries. The caller does the actual sending.
  */
 import { compareFindings } from '@starling/contract';
-import { isVictim, type Notification, type MessageItem, severityOf } from './message.js';
-import type { Announcement } from './notification-plan.js';
-import type { Receiver } from './receiver.js';
-import { keyOf, problemIdOf } from './told-counts.js';
+import { isVictim, type Notification, type MessageItem, severityOf } from './message.ts';
+import type { Announcement } from './notification-plan.ts';
+import type { Receiver } from './receiver.ts';
+import { keyOf, problemIdOf } from './told-counts.ts';
 
 export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';

@@ -3,8 +3,8 @@
  * it has become worse, has new harm, or explains an earlier message.
  */
 import { factsOf, type Finding, startMsOf } from '@starling/contract';
-import { isAbsence, isHarm } from '../../core/findings/finding-kinds.js';
-import type { Exception } from '../../core/findings/exceptions.js';
+import { isAbsence, isHarm } from '../../core/findings/finding-kinds.ts';
+import type { Exception } from '../../core/findings/exceptions.ts';
 
 /** A check or workload that a message has named as at risk needs no update if it fails within this time. */
 const atRiskMs = 60_000;

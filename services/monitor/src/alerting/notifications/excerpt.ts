@@ -4,7 +4,7 @@
  */
 import { unescape } from 'node:querystring';
 import { printable } from '@starling/contract';
-import { withoutAddresses } from '../../platform/foreign-text.js';
+import { withoutAddresses } from '../../platform/foreign-text.ts';
 
 const maxExcerptLength = 120;
 /** Secrets shorter than this are not redacted, because that would garble ordinary words. */

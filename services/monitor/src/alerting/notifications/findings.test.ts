@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import { senderFindings } from './findings.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { notificationsKind } from '../../records/notification-records.ts';
+import { senderFindings } from './findings.ts';
 
 function sentencesOf(states: Record<string, NodeStatus['state']>, self = 'a'): string[] {
   const nodes = Object.entries(states).map(([id, state]) => ({ id, name: id, state }) as NodeStatus);

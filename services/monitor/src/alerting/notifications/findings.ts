@@ -1,9 +1,9 @@
 /** Reports a network that has lost its senders of notifications, or most of them. sender-memory.ts publishes the losses. */
 import { isExpected, listOf, type NodeStatus, unableTo } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { ownExpiryOf } from '../../records/expired-certificates.js';
-import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import { type Loss, lostSendersKind, maxLosses } from './lost-senders-record.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { ownExpiryOf } from '../../records/expired-certificates.ts';
+import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
+import { type Loss, lostSendersKind, maxLosses } from './lost-senders-record.ts';
 import { isPresent } from '@starling/telemetry/members/find-node';
 
 const network = { type: 'network', nodes: [], name: 'the network' } as const satisfies FindingDraft['subject'];

@@ -3,7 +3,7 @@
  * ...`. Error messages never quote a header value.
  */
 import { readWrittenValue } from '@starling/runtime';
-import type { NamedAddress } from '../../core/feature/receiver-transport.js';
+import type { NamedAddress } from '../../core/feature/receiver-transport.ts';
 
 /** The HTTP client sets these headers itself, so the user's file of extra headers must not set them. */
 const reservedNames = new Set(['host', 'content-length', 'transfer-encoding', 'connection', 'upgrade', 'expect']);

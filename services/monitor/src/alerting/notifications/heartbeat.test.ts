@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Heartbeat } from './heartbeat.js';
+import { Heartbeat } from './heartbeat.ts';
 
 it('calls once a minute although it is checked only every 14 s', () => {
   let calls = 0;

@@ -3,7 +3,7 @@
  * on behalf of the whole network.
  */
 import type { NodeId } from '@starling/gossip';
-import type { SenderState } from '../../records/notification-records.js';
+import type { SenderState } from '../../records/notification-records.ts';
 
 const intervalMs = 60_000;
 /** Delay before the first heartbeat call, in which a new node learns whether another node is already calling. */

@@ -2,14 +2,14 @@
 import type { LookupFunction } from 'node:net';
 import { unescape } from 'node:querystring';
 import type { Dispatcher } from 'undici';
-import { DeliveryError } from './delivery-queue.js';
-import { excerptWithout } from './excerpt.js';
+import { DeliveryError } from './delivery-queue.ts';
+import { excerptWithout } from './excerpt.ts';
 import {
   addressTimeoutMs,
   type TrustOptions,
   trustedContext,
   untrustedAdvice,
-} from '../../platform/probes/trusted-context.js';
+} from '../../platform/probes/trusted-context.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Headers = Readonly<Record<string, string>>;

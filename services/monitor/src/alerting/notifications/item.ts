@@ -6,11 +6,11 @@ import {
   isPartOfCause,
   namesOfAffected,
 } from '@starling/contract';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { measuredValueOf, withWordsOf } from '../../core/incidents/incident.js';
-import type { Problem } from '../../core/incidents/problem.js';
-import type { IncidentSummary, MessageItem } from './message.js';
-import type { ProblemNews } from './problem-news.js';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { measuredValueOf, withWordsOf } from '../../core/incidents/incident.ts';
+import type { Problem } from '../../core/incidents/problem.ts';
+import type { IncidentSummary, MessageItem } from './message.ts';
+import type { ProblemNews } from './problem-news.ts';
 
 /** @param harmed the problem of the harm that the last alert has named, if this node still follows that problem */
 export function itemOf(

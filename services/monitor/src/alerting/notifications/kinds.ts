@@ -1,6 +1,6 @@
 /** The kinds of findings which say that notifications cannot be delivered. */
 import { unableTo } from '@starling/contract';
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const notificationKinds: FindingKinds = {
   'notifications-failing': {

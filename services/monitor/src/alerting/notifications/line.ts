@@ -2,9 +2,9 @@
  * Tests the line to one receiver by a connection, without sending a message. The notifier tests a line while a retry waits
  * and nodes are absent. A sender that has lost all other places tests its lines too, and publishes the result (behind-cut.ts).
  */
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { ReceiverTransport } from '../../core/feature/receiver-transport.js';
-import type { Sink } from './addresses.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { ReceiverTransport } from '../../core/feature/receiver-transport.ts';
+import type { Sink } from './addresses.ts';
 
 /** The pause after a test, by the result of that test. */
 const pausesMs = { reached: 30_000, failed: 5_000 } as const;

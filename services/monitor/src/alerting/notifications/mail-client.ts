@@ -1,16 +1,16 @@
 /** Delivers mail over SMTP. nodemailer is loaded only for the first mail, because it takes 13 MiB of memory. */
 import { connect, type LookupFunction, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
-import { DeliveryError } from './delivery-queue.js';
-import { excerptWithout } from './excerpt.js';
-import type { MailAddress } from './mail-address.js';
-import type { ReceiverRequest } from '../../core/feature/receiver-transport.js';
+import { DeliveryError } from './delivery-queue.ts';
+import { excerptWithout } from './excerpt.ts';
+import type { MailAddress } from './mail-address.ts';
+import type { ReceiverRequest } from '../../core/feature/receiver-transport.ts';
 import {
   addressTimeoutMs,
   type TrustOptions,
   trustedContext,
   untrustedAdvice,
-} from '../../platform/probes/trusted-context.js';
+} from '../../platform/probes/trusted-context.ts';
 
 export interface MailClientOptions extends TrustOptions {
   readonly timeoutMs?: number;

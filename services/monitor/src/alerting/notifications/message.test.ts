@@ -1,9 +1,9 @@
 import { incidentIdOf } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { linkOf, type MessageItem, sentenceOf } from './message.js';
-import { SenderNetwork } from './notifier.fixture.js';
-import { present } from './presentation.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { linkOf, type MessageItem, sentenceOf } from './message.ts';
+import { SenderNetwork } from './notifier.fixture.ts';
+import { present } from './presentation.ts';
 
 const startMs = Date.UTC(2026, 11, 23);
 

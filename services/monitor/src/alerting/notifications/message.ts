@@ -20,9 +20,9 @@ import {
   rowsOfIncident,
   timeOf,
 } from '@starling/contract';
-import { isAbsence } from '../../core/findings/finding-kinds.js';
-import type { Removal } from '../../core/incidents/problem.js';
-import { withdrawalTexts } from '../../core/rules/withdrawals.js';
+import { isAbsence } from '../../core/findings/finding-kinds.ts';
+import type { Removal } from '../../core/incidents/problem.ts';
+import { withdrawalTexts } from '../../core/rules/withdrawals.ts';
 
 export interface IncidentSummary {
   readonly id: string;

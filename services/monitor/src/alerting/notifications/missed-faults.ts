@@ -4,9 +4,9 @@
  * a fault that is that brief causes no message.
  */
 import { type Finding, raisesAlert } from '@starling/contract';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { type Problem, rootOf } from '../../core/incidents/problem.js';
-import { keyOf, type ToldCounts } from './told-counts.js';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { type Problem, rootOf } from '../../core/incidents/problem.ts';
+import { keyOf, type ToldCounts } from './told-counts.ts';
 
 /** Senders that do not stall announce a fault within this time. */
 export const minDurationMs = 30_000;

@@ -1,6 +1,6 @@
 /** Remembers the new id of a chat that has moved, as a Telegram group does when it becomes a supergroup. */
 import { createHash } from 'node:crypto';
-import type { Needs } from '../../core/feature/needs.js';
+import type { Needs } from '../../core/feature/needs.ts';
 import { openState, type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 
 type MovedIds = Readonly<Record<string, string>>;

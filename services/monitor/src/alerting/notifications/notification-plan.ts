@@ -5,27 +5,27 @@
  */
 import { type Finding, groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import { causeWaitMs } from '../../core/causes/grouping.js';
-import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.js';
-import { isAbsence, isHarm, isLateness, isTransient } from '../../core/findings/finding-kinds.js';
-import { allExceptions, type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
-import type { OwedReceipt, Receipt } from '../common/receipts-record.js';
-import { receiverNameOf } from './addresses.js';
+import { causeWaitMs } from '../../core/causes/grouping.ts';
+import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.ts';
+import { isAbsence, isHarm, isLateness, isTransient } from '../../core/findings/finding-kinds.ts';
+import { allExceptions, type ExceptionSwitch, holds } from '../../core/findings/exceptions.ts';
+import type { OwedReceipt, Receipt } from '../common/receipts-record.ts';
+import { receiverNameOf } from './addresses.ts';
 import {
   absenceAwaitsLateNodes,
   lostPlaceAwaitsItsChecks,
   victimEndsWithKnownCause,
   warningAwaitsConfirmation,
-} from './exceptions.js';
-import { affectedLinesOf, itemOf, lateItemOf } from './item.js';
-import { type IncidentSummary, type MessageItem, readNote } from './message.js';
-import { MissedFaults } from './missed-faults.js';
-import { announcedHarmOf, type KnownProblem, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
-import { followUps, type Reason } from './reason.js';
-import type { Addressee } from './recipients.js';
-import type { Routing } from './routing.js';
-import { Spacing } from './spacing.js';
-import { addedKeyOf, type CountsByKey, type KeyChange, keyOf, maxProblems, type ToldCounts } from './told-counts.js';
+} from './exceptions.ts';
+import { affectedLinesOf, itemOf, lateItemOf } from './item.ts';
+import { type IncidentSummary, type MessageItem, readNote } from './message.ts';
+import { MissedFaults } from './missed-faults.ts';
+import { announcedHarmOf, type KnownProblem, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.ts';
+import { followUps, type Reason } from './reason.ts';
+import type { Addressee } from './recipients.ts';
+import type { Routing } from './routing.ts';
+import { Spacing } from './spacing.ts';
+import { addedKeyOf, type CountsByKey, type KeyChange, keyOf, maxProblems, type ToldCounts } from './told-counts.ts';
 
 export interface Senders {
   readonly routing: Routing;

@@ -5,18 +5,18 @@
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { StallMeter } from '@starling/runtime';
-import type { Observation } from '../../core/incidents/outcome.js';
-import type { Problem } from '../../core/incidents/problem.js';
-import { ProblemTracker } from '../../core/incidents/tracker.js';
-import type { Route } from '../../core/policy/sections/routes.js';
+import type { Observation } from '../../core/incidents/outcome.ts';
+import type { Problem } from '../../core/incidents/problem.ts';
+import { ProblemTracker } from '../../core/incidents/tracker.ts';
+import type { Route } from '../../core/policy/sections/routes.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { parseState } from '@starling/telemetry/feature/state';
-import { readSinks } from './addresses.js';
-import { DeliveryError } from './delivery-queue.js';
-import { Heartbeat } from './heartbeat.js';
-import type { Notification } from './message.js';
-import { Notifier } from './notifier.js';
-import { emptyState, notificationState } from './stored-state.js';
+import { readSinks } from './addresses.ts';
+import { DeliveryError } from './delivery-queue.ts';
+import { Heartbeat } from './heartbeat.ts';
+import type { Notification } from './message.ts';
+import { Notifier } from './notifier.ts';
+import { emptyState, notificationState } from './stored-state.ts';
 
 const stepMs = 500;
 

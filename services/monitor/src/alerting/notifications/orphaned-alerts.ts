@@ -12,13 +12,13 @@
 import { minuteMs } from '@starling/contract';
 import { type EngineEvent, toHex } from '@starling/gossip';
 import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { isTransient } from '../../core/findings/finding-kinds.js';
-import type { LoggedIncident } from '../../core/incidents/incident.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import type { KnownProblem } from './problem-news.js';
-import { type CountsByKey, keyOf, ToldCounts } from './told-counts.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { isTransient } from '../../core/findings/finding-kinds.ts';
+import type { LoggedIncident } from '../../core/incidents/incident.ts';
+import { notificationsKind } from '../../records/notification-records.ts';
+import type { KnownProblem } from './problem-news.ts';
+import { type CountsByKey, keyOf, ToldCounts } from './told-counts.ts';
 
 type Context = FeatureContext & Needs<'handOver' | 'loggedIncidents'>;
 

@@ -1,18 +1,18 @@
 /** The destinations of this sender, and the accounts of what they and the destinations of other senders were told. */
 import type { NodeId, Now } from '@starling/gossip';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
-import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../common/receipts-record.js';
-import { channelIdOf, possibleIdsOf, presentIdOf, receiverNameOf, type Sink } from './addresses.js';
-import { Debts } from './debts.js';
-import { asMissed, DeliveryQueue } from './delivery-queue.js';
-import type { Line } from './line.js';
-import type { Announcement } from './notification-plan.js';
-import { OwedEnds } from './owed-ends.js';
-import { lacksAlert, receiptKeysOf, Receipts } from './receipts.js';
-import { type Addressee, addresseesOf, isFor } from './recipients.js';
-import type { SenderView } from './sender-view.js';
-import { maxStoredProblems, storedNamesOf, type StoredState } from './stored-state.js';
-import { addedKeyOf, keyOf, leftOutKeyOf, type ToldCounts } from './told-counts.js';
+import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../common/receipts-record.ts';
+import { channelIdOf, possibleIdsOf, presentIdOf, receiverNameOf, type Sink } from './addresses.ts';
+import { Debts } from './debts.ts';
+import { asMissed, DeliveryQueue } from './delivery-queue.ts';
+import type { Line } from './line.ts';
+import type { Announcement } from './notification-plan.ts';
+import { OwedEnds } from './owed-ends.ts';
+import { lacksAlert, receiptKeysOf, Receipts } from './receipts.ts';
+import { type Addressee, addresseesOf, isFor } from './recipients.ts';
+import type { SenderView } from './sender-view.ts';
+import { maxStoredProblems, storedNamesOf, type StoredState } from './stored-state.ts';
+import { addedKeyOf, keyOf, leftOutKeyOf, type ToldCounts } from './told-counts.ts';
 
 export interface Outlet {
   readonly sink: Sink;

@@ -10,16 +10,16 @@
  * alert must be closed when the sender leaves the network.
  */
 import type { Finding } from '@starling/contract';
-import { completeFinding } from '../../core/findings/finder.js';
-import type { ProblemEnd } from '../../core/incidents/problem.js';
-import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.js';
-import { type EndedProblem, type OwedReceipt, receiptLimits } from '../common/receipts-record.js';
-import type { SinkIdentity } from './addresses.js';
-import { type MessageItem, readNote } from './message.js';
-import type { Restatement } from './notification-plan.js';
-import { ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
-import type { SenderView } from './sender-view.js';
-import { keyOf, type ToldCounts } from './told-counts.js';
+import { completeFinding } from '../../core/findings/finder.ts';
+import type { ProblemEnd } from '../../core/incidents/problem.ts';
+import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.ts';
+import { type EndedProblem, type OwedReceipt, receiptLimits } from '../common/receipts-record.ts';
+import type { SinkIdentity } from './addresses.ts';
+import { type MessageItem, readNote } from './message.ts';
+import type { Restatement } from './notification-plan.ts';
+import { ownNoteOf, receiptKeysOf, type Receipts } from './receipts.ts';
+import type { SenderView } from './sender-view.ts';
+import { keyOf, type ToldCounts } from './told-counts.ts';
 
 interface End extends Pick<EndedProblem, 'occurrence' | 'note'> {
   readonly finding: Finding;

@@ -2,10 +2,10 @@
 import { type Finding, inState } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { OwnNode } from '@starling/telemetry/feature/feature';
-import { completeFinding } from '../../core/findings/finder.js';
-import type { Notification } from './message.js';
-import type { KnownProblem } from './problem-news.js';
-import type { SenderView } from './sender-view.js';
+import { completeFinding } from '../../core/findings/finder.ts';
+import type { Notification } from './message.ts';
+import type { KnownProblem } from './problem-news.ts';
+import type { SenderView } from './sender-view.ts';
 
 /** The sender that has reported this node as missing may be gone itself, and only that sender knew the finding. */
 export function ownAbsenceIn(view: SenderView, self: Pick<OwnNode, 'id' | 'name'>): KnownProblem[] {

@@ -23,7 +23,7 @@ import {
   type Notification,
   rowsOf,
   type TextFormat,
-} from './message.js';
+} from './message.ts';
 
 export interface Link {
   readonly label: 'Open' | 'Acknowledge';

@@ -3,21 +3,21 @@
  * about it. The message counters hold what people know, so every sender comes to the same result.
  */
 import { describeIncidentTitle, factsOf, type Finding, muteNameOf } from '@starling/contract';
-import { countsSiteOf } from '../common/counted-sites.js';
-import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
-import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.js';
-import { type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
-import { type OwedReceipt, type Receipt, receiptCounterOf } from '../common/receipts-record.js';
-import { possibleIdsOf } from './addresses.js';
-import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';
-import { Flapping } from './flapping.js';
-import { isUntold } from './missed-faults.js';
-import type { Present, Reason, Recipient, Told } from './reason.js';
-import { changesOf, followUps, isEnd, isUpdate, newsOf, reasonToSend } from './reason.js';
-import type { Addressee } from './recipients.js';
-import type { Routing } from './routing.js';
-import { Spacing } from './spacing.js';
-import { type KeyChange, keyOf, problemIdOf, type ToldCounts } from './told-counts.js';
+import { countsSiteOf } from '../common/counted-sites.ts';
+import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.ts';
+import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.ts';
+import { type ExceptionSwitch, holds } from '../../core/findings/exceptions.ts';
+import { type OwedReceipt, type Receipt, receiptCounterOf } from '../common/receipts-record.ts';
+import { possibleIdsOf } from './addresses.ts';
+import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.ts';
+import { Flapping } from './flapping.ts';
+import { isUntold } from './missed-faults.ts';
+import type { Present, Reason, Recipient, Told } from './reason.ts';
+import { changesOf, followUps, isEnd, isUpdate, newsOf, reasonToSend } from './reason.ts';
+import type { Addressee } from './recipients.ts';
+import type { Routing } from './routing.ts';
+import { Spacing } from './spacing.ts';
+import { type KeyChange, keyOf, problemIdOf, type ToldCounts } from './told-counts.ts';
 
 /** Another node may see a problem, and notify about it, earlier than this node. This is the largest expected lead. */
 export const maxLagMs = 300_000;

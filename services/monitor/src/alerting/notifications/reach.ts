@@ -1,7 +1,7 @@
 /** Tests the line to a receiver without sending anything. */
 import { connect, type LookupFunction } from 'node:net';
-import { addressTimeoutMs } from '../../platform/probes/trusted-context.js';
-import { isMailUrl, readMailAddress } from './mail-address.js';
+import { addressTimeoutMs } from '../../platform/probes/trusted-context.ts';
+import { isMailUrl, readMailAddress } from './mail-address.ts';
 
 /** The test waits as long as a request does, so that it never fails on a line that could carry the request. */
 const timeoutMs = 10_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { changesOf, newsOf, type Present, type Reason, reasonToSend, type Recipient, type Told } from './reason.js';
+import { changesOf, newsOf, type Present, type Reason, reasonToSend, type Recipient, type Told } from './reason.ts';
 
 const cause: Present = { role: 'cause', state: 'alerting' };
 const nothing: Told = {};

@@ -2,7 +2,7 @@
  * Compares a member of an incident with what one receiver was last told about it, and names the reason for a message.
  * The functions are pure. Waiting, flapping and the turns of the senders are later stages (notification-plan.ts).
  */
-import type { Change, Counter } from './told-counts.js';
+import type { Change, Counter } from './told-counts.ts';
 
 /** What is true of a problem now. The fields of a cause describe its whole incident. */
 export interface Present {

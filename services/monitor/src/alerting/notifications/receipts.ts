@@ -5,11 +5,11 @@
  */
 import { type Finding, maxTimeMs } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
-import { type Receipt, receiptCounterOf, receiptLimits } from '../common/receipts-record.js';
-import { possibleIdsOf, type SinkIdentity } from './addresses.js';
-import { isFirstNews, isFollowUp } from './delivery-queue.js';
-import type { MessageItem } from './message.js';
-import { keyOf, maxProblems } from './told-counts.js';
+import { type Receipt, receiptCounterOf, receiptLimits } from '../common/receipts-record.ts';
+import { possibleIdsOf, type SinkIdentity } from './addresses.ts';
+import { isFirstNews, isFollowUp } from './delivery-queue.ts';
+import type { MessageItem } from './message.ts';
+import { keyOf, maxProblems } from './told-counts.ts';
 
 /**
  * The serial numbers of an alert and of an end each begin at a multiple of this number. So a sender that has never seen

@@ -7,7 +7,7 @@ import {
   type Scheduler,
   type StoredFileOptions,
 } from '@starling/runtime';
-import type { Needs } from '../../core/feature/needs.js';
+import type { Needs } from '../../core/feature/needs.ts';
 
 const addressesFile: StoredFileOptions = {
   name: 'receiver-addresses.json',

@@ -3,13 +3,13 @@ import { json } from 'node:stream/consumers';
 import { type AddressInfo, createServer, type LookupFunction } from 'node:net';
 import { AddressMemory } from '@starling/runtime';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createTestAuthority } from '../../../../../test/support/authority.js';
-import { serveMail } from '../../../../../test/support/mail-server.js';
-import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { readSink } from './addresses.js';
-import { reaches } from './reach.js';
-import { openReceiverClient } from './receiver-client.js';
-import { contextOf } from '../../core/feature/context.fixture.js';
+import { createTestAuthority } from '../../../../../test/support/authority.ts';
+import { serveMail } from '../../../../../test/support/mail-server.ts';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { readSink } from './addresses.ts';
+import { reaches } from './reach.ts';
+import { openReceiverClient } from './receiver-client.ts';
+import { contextOf } from '../../core/feature/context.fixture.ts';
 
 it('a greylisted recipient gets the mail later, and the other recipients get it once', async () => {
   let rejections = 2;

@@ -2,16 +2,16 @@
 import { isLoopbackName } from '@starling/contract';
 import { type AddressMemory, readTextFile } from '@starling/runtime';
 import { FeatureStartError } from '@starling/telemetry/feature/feature';
-import { DeliveryError } from './delivery-queue.js';
-import { type HeadersByName, parseHeaders } from './headers-file.js';
-import { isPrivateAddress } from '../../platform/probes/address-guard.js';
-import { readAuthorities } from '../../platform/probes/trusted-context.js';
-import { HttpClient } from './http-client.js';
-import { isMailUrl, type MailAddress, readMailAddress } from './mail-address.js';
-import { MailClient } from './mail-client.js';
-import { MovedChats } from './moved-chats.js';
-import { reaches } from './reach.js';
-import { keepAddressesFresh, openReceiverAddresses } from './receiver-addresses.js';
+import { DeliveryError } from './delivery-queue.ts';
+import { type HeadersByName, parseHeaders } from './headers-file.ts';
+import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
+import { readAuthorities } from '../../platform/probes/trusted-context.ts';
+import { HttpClient } from './http-client.ts';
+import { isMailUrl, type MailAddress, readMailAddress } from './mail-address.ts';
+import { MailClient } from './mail-client.ts';
+import { MovedChats } from './moved-chats.ts';
+import { reaches } from './reach.ts';
+import { keepAddressesFresh, openReceiverAddresses } from './receiver-addresses.ts';
 import type {
   ChatMoves,
   Destination,
@@ -19,7 +19,7 @@ import type {
   ReceiverContext,
   ReceiverRequest,
   ReceiverTransport,
-} from '../../core/feature/receiver-transport.js';
+} from '../../core/feature/receiver-transport.ts';
 
 /** The pauses between the attempts for a deferred recipient. Greylisting usually lasts 1 to 15 minutes. */
 const mailRetriesMs = [0.5, 1, 2, 4, 8, 15, 30, 60, 120].map((minutes) => minutes * 60_000);

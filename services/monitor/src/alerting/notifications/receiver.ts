@@ -1,6 +1,6 @@
 /** The interface for a type of notification service, such as Slack. Each type has a file in `receivers/`. */
-import type { ChatMoves, ReceiverRequest } from '../../core/feature/receiver-transport.js';
-import type { Notification, MessageContext } from './message.js';
+import type { ChatMoves, ReceiverRequest } from '../../core/feature/receiver-transport.ts';
+import type { Notification, MessageContext } from './message.ts';
 
 export interface Receiver {
   /** The name of the service type, which users write as an address prefix, as in `slack:https://...`. */

@@ -1,11 +1,11 @@
 /** Decides which destination gets which announcement. */
 import type { Finding } from '@starling/contract';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { ReceiptsRecord } from '../common/receipts-record.js';
-import { receiverNameOf, receivers, type SinkIdentity } from './addresses.js';
-import { failureRule } from './broken-line.js';
-import { isVictim, type MessageItem } from './message.js';
-import type { Receiver } from './receiver.js';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import type { ReceiptsRecord } from '../common/receipts-record.ts';
+import { receiverNameOf, receivers, type SinkIdentity } from './addresses.ts';
+import { failureRule } from './broken-line.ts';
+import { isVictim, type MessageItem } from './message.ts';
+import type { Receiver } from './receiver.ts';
 
 /** A destination of this sender or of another sender. */
 export interface Addressee extends SinkIdentity {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import type { MessageItem } from './message.js';
-import { Reminders } from './reminders.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import type { MessageItem } from './message.ts';
+import { Reminders } from './reminders.ts';
 
 it('Alertmanager keeps the alert of a muted cause for as long as the cause has a victim', () => {
   const silence = { id: 'mute:redis', until: '9999-12-31T00:00:00.000Z', reason: '', by: 'the policy' };

@@ -3,8 +3,8 @@
  * apply.
  */
 import { muteNameOf } from '@starling/contract';
-import type { Notification, MessageContext, MessageItem } from './message.js';
-import { labelsOf } from './receivers/alertmanager.js';
+import type { Notification, MessageContext, MessageItem } from './message.ts';
+import { labelsOf } from './receivers/alertmanager.ts';
 
 const intervalMs = 60_000;
 /** A resolved alert is sent to Alertmanager repeatedly for this long, as Alertmanager expects of its clients. */

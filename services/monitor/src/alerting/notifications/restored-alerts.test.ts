@@ -1,8 +1,8 @@
 /** These tests check that an alert from before a restart is sent only as far as fresh results agree with it. */
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { SenderNetwork } from './notifier.fixture.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { SenderNetwork } from './notifier.fixture.ts';
 
 const shop = (fields: Partial<Finding>): Finding => ({
   ...findingOf('', 'check:shop', { subject: { type: 'network', nodes: [], name: 'shop' }, severity: 'critical' }),

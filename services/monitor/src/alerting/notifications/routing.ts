@@ -8,13 +8,13 @@ import {
   raisesAlert,
   type ReceiversResponse,
 } from '@starling/contract';
-import { isOwnerSelected, selectsOwners } from '../../core/policy/owner-selector.js';
-import { describeRoute, type Route } from '../../core/policy/sections/routes.js';
-import { isSelected } from '../../core/policy/selector.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { receiversKind } from '../../records/notification-records.js';
-import type { MessageItem, Notification } from './message.js';
+import { isOwnerSelected, selectsOwners } from '../../core/policy/owner-selector.ts';
+import { describeRoute, type Route } from '../../core/policy/sections/routes.ts';
+import { isSelected } from '../../core/policy/selector.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { receiversKind } from '../../records/notification-records.ts';
+import type { MessageItem, Notification } from './message.ts';
 
 type NodeOf = (id: string) => Pick<NodeStatus, 'name' | 'labels'> | undefined;
 

@@ -1,10 +1,10 @@
 /** The four rows of an incident, as the receivers get them. */
 import { type Finding, inState, timeless } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import type { MessageItem, Notification } from './message.js';
-import { bodyLinesOf } from './presentation.js';
-import * as receivers from './receivers/index.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import type { MessageItem, Notification } from './message.ts';
+import { bodyLinesOf } from './presentation.ts';
+import * as receivers from './receivers/index.ts';
 
 const since = '2026-12-18T14:20:00Z';
 const context = { cluster: 'lab', sender: 'a', pageUrl: null, now: new Date(since) };

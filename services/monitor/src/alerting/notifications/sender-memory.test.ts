@@ -1,10 +1,10 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
-import { finderViewOf } from '../../core/findings/finder.js';
-import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import { noLosses } from './lost-senders-record.js';
-import { SenderMemory } from './sender-memory.js';
+import { finderViewOf } from '../../core/findings/finder.ts';
+import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
+import { noLosses } from './lost-senders-record.ts';
+import { SenderMemory } from './sender-memory.ts';
 
 type Other = Partial<NodeStatus> & { readonly sends?: boolean; readonly isEphemeral?: boolean };
 

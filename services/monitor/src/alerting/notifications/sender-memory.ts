@@ -8,11 +8,11 @@
  */
 import { isExpected, isReplica, minuteMs, type NodeStatus } from '@starling/contract';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import type { FeatureContext, RunningFeature } from '../../core/feature/feature.js';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
+import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.js';
+import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
+import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.ts';
 import { isPresent } from '@starling/telemetry/members/find-node';
 
 interface KnownSender {

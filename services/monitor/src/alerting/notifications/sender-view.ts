@@ -2,8 +2,8 @@
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
-import { notificationsKind, senderKind, type SenderState } from '../../records/notification-records.js';
-import { recentStalls, stallsKind } from '../../records/stalls.js';
+import { notificationsKind, senderKind, type SenderState } from '../../records/notification-records.ts';
+import { recentStalls, stallsKind } from '../../records/stalls.ts';
 
 /** A sender that has fallen silent may only be stalled. For this long it keeps its claims. */
 const maxSilenceSeconds = 45;

@@ -4,9 +4,9 @@
  */
 import type { Finding } from '@starling/contract';
 import { BoundedMap, toHex } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import { type Counter, keyOf, maxProblems } from './told-counts.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { notificationsKind } from '../../records/notification-records.ts';
+import { type Counter, keyOf, maxProblems } from './told-counts.ts';
 
 export interface SentMessage {
   readonly atMs: number;

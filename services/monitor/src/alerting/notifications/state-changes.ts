@@ -1,9 +1,9 @@
 /** Decides when a sender writes its file. Changes of measured values do not count, because they happen all the time. */
 import { toHex } from '@starling/gossip';
-import type { Outlet, Outlets } from './outlets.js';
-import { maxStoredProblems, type StoredState } from './stored-state.js';
-import type { ToldCounts } from './told-counts.js';
-import type { KnownProblem } from './problem-news.js';
+import type { Outlet, Outlets } from './outlets.ts';
+import { maxStoredProblems, type StoredState } from './stored-state.ts';
+import type { ToldCounts } from './told-counts.ts';
+import type { KnownProblem } from './problem-news.ts';
 
 export class StateChanges {
   /** A fingerprint of the state that was last returned. */

@@ -3,13 +3,13 @@
  * messages.
  */
 import { type Finding, raisesAlert } from '@starling/contract';
-import { isHarm } from '../../core/findings/finding-kinds.js';
+import { isHarm } from '../../core/findings/finding-kinds.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { Receipt } from '../common/receipts-record.js';
-import { serverOf, type SinkIdentity } from './addresses.js';
-import type { QueuedItem } from './delivery-queue.js';
-import { type CountsByKey, keyOf } from './told-counts.js';
-import type { KnownProblem } from './problem-news.js';
+import type { Receipt } from '../common/receipts-record.ts';
+import { serverOf, type SinkIdentity } from './addresses.ts';
+import type { QueuedItem } from './delivery-queue.ts';
+import { type CountsByKey, keyOf } from './told-counts.ts';
+import type { KnownProblem } from './problem-news.ts';
 
 export interface StoredState {
   readonly counts: CountsByKey;

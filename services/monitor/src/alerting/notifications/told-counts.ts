@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import { BoundedMap, fromHex, limits, toHex } from '@starling/gossip';
-import type { Notified } from '../../records/notification-records.js';
+import type { Notified } from '../../records/notification-records.ts';
 
 /** The number of messages sent about each problem, keyed by the problem's hash in hexadecimal. */
 export type CountsByKey = Readonly<Record<string, number>>;

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '@starling/gossip';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { SenderState } from '../../records/notification-records.js';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import type { SenderState } from '../../records/notification-records.ts';
 
 /** The time that a node gets to send a notification, before the next node in line sends it instead. */
 export const turnMs = 5_000;

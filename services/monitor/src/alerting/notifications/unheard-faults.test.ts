@@ -1,11 +1,11 @@
 import { describeFinding, type NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.js';
-import type { Problem } from '../../core/incidents/problem.js';
-import type { UnheardFault } from '../../records/cut-record.js';
-import { keyOf, ToldCounts } from './told-counts.js';
-import { HandedInFaults, UnheardFaults } from './unheard-faults.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.ts';
+import type { Problem } from '../../core/incidents/problem.ts';
+import type { UnheardFault } from '../../records/cut-record.ts';
+import { keyOf, ToldCounts } from './told-counts.ts';
+import { HandedInFaults, UnheardFaults } from './unheard-faults.ts';
 
 const outage: UnheardFault = {
   node: '',

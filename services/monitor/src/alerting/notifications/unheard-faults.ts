@@ -4,18 +4,18 @@
  * (missed-faults.ts), and sends "Began and ended".
  */
 import { describePredicate, factsOf, type Finding, groupBy, incidentIdOf } from '@starling/contract';
-import { completeFinding, type FinderView } from '../../core/findings/finder.js';
-import { type Problem, rootOf } from '../../core/incidents/problem.js';
-import type { FindingResults } from '../../core/feature/needs.js';
-import type { PolicyInForce } from '../../core/policy/policy.js';
-import { isSelected } from '../../core/policy/selector.js';
-import { cutKind, maxUnheardFaults, type UnheardFault } from '../../records/cut-record.js';
+import { completeFinding, type FinderView } from '../../core/findings/finder.ts';
+import { type Problem, rootOf } from '../../core/incidents/problem.ts';
+import type { FindingResults } from '../../core/feature/needs.ts';
+import type { PolicyInForce } from '../../core/policy/policy.ts';
+import { isSelected } from '../../core/policy/selector.ts';
+import { cutKind, maxUnheardFaults, type UnheardFault } from '../../records/cut-record.ts';
 import { derived } from '@starling/telemetry/records/derived';
-import { notificationsKind } from '../../records/notification-records.js';
-import { isHeard } from '../../records/side.js';
-import { needsLine } from './broken-line.js';
-import { deservesMessage, isDoubtful, isUntold, minDurationMs, type MissedProblem } from './missed-faults.js';
-import { keyOf, type ToldCounts } from './told-counts.js';
+import { notificationsKind } from '../../records/notification-records.ts';
+import { isHeard } from '../../records/side.ts';
+import { needsLine } from './broken-line.ts';
+import { deservesMessage, isDoubtful, isUntold, minDurationMs, type MissedProblem } from './missed-faults.ts';
+import { keyOf, type ToldCounts } from './told-counts.ts';
 
 /** A fault that no sender has announced within this time of the end of the cut is dropped. */
 const keptMs = 3_600_000;

@@ -1,8 +1,8 @@
 /** Holds notifications back after a start or a suspend, until this node's outdated picture of the network has been refreshed. */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import { limits, type NodeId, type Now } from '@starling/gossip';
-import type { MessageItem } from './message.js';
-import type { SenderView } from './sender-view.js';
+import type { MessageItem } from './message.ts';
+import type { SenderView } from './sender-view.ts';
 
 export const wakeUpLimits = {
   /** A process that did not run for this time was suspended or stalled. */

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { readSinks } from './addresses.js';
-import { startWelcome } from './welcome.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
+import { readSinks } from './addresses.ts';
+import { startWelcome } from './welcome.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.ts';
 
 const records: Record<string, unknown> = {
   entrances: {

@@ -6,14 +6,14 @@
 import { createHash } from 'node:crypto';
 import { describeGapCount, listOf } from '@starling/contract';
 import { readText, setting } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { completeFinding } from '../../core/findings/finder.js';
-import { entrancesKind } from '../../records/entrances/record.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { completeFinding } from '../../core/findings/finder.ts';
+import { entrancesKind } from '../../records/entrances/record.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { Sink } from './addresses.js';
-import type { Notification } from './message.js';
-import type { ReceiverTransport } from '../../core/feature/receiver-transport.js';
+import type { Sink } from './addresses.ts';
+import type { Notification } from './message.ts';
+import type { ReceiverTransport } from '../../core/feature/receiver-transport.ts';
 
 export const welcomeSettings = {
   notifyWelcome: {

@@ -17,10 +17,10 @@ import {
   startMsOf,
 } from '@starling/contract';
 import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
-import type { Needs } from '../../core/feature/needs.js';
-import { finderViewOf } from '../../core/findings/finder.js';
-import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
-import { type Acknowledgement, decodeAcknowledgement, encodeAcknowledgement, encodeSilence } from './record.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { finderViewOf } from '../../core/findings/finder.ts';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
+import { type Acknowledgement, decodeAcknowledgement, encodeAcknowledgement, encodeSilence } from './record.ts';
 
 /** An acknowledgement lapses after this time if the node that signed it is gone. */
 const lifetimeMs = 86_400_000;

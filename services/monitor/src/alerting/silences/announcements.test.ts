@@ -1,6 +1,6 @@
 import type { Mute } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { MuteAnnouncements } from './announcements.js';
+import { MuteAnnouncements } from './announcements.ts';
 
 const now = '2027-01-05T12:00:00.000Z';
 const oldMute: Mute = { name: 'old', rule: ['missing'] };

@@ -14,11 +14,11 @@ import {
   type Silence,
   timeOf,
 } from '@starling/contract';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import { isOwnerSelected, ownerSelectorOf } from '../../core/policy/owner-selector.js';
-import { describeSelector } from '../../core/policy/selector.js';
-import { announcementCause, muteAnnouncementCause, selectsNode } from './findings.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import { isOwnerSelected, ownerSelectorOf } from '../../core/policy/owner-selector.ts';
+import { describeSelector } from '../../core/policy/selector.ts';
+import { announcementCause, muteAnnouncementCause, selectsNode } from './findings.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 /** An announcement can cause a notification only for this long. Afterwards the finding is only displayed. */
 const alertingMs = 120_000;

@@ -3,7 +3,7 @@
  * peers have published again (PROTOCOL 4.15). A silence of that moment is dated by the peers' old clocks, and could end at
  * once. So the signer watches the time of the majority for a while, and dates the silence again if that time jumps ahead.
  */
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 
 const checkIntervalMs = 1_000;
 const minJumpMs = 30_000;

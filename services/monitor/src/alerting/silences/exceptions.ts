@@ -1,8 +1,8 @@
 /** A victim inherits the silence of its cause. This table has the victims that are told all the same. */
 import { type Finding, type Silence, startMsOf } from '@starling/contract';
-import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
-import { togetherMs } from '../../core/findings/began-together.js';
-import type { Exception } from '../../core/findings/exceptions.js';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import type { Exception } from '../../core/findings/exceptions.ts';
 
 interface SilencedCause {
   readonly victim: Finding;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { attachSilences } from './findings.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { attachSilences } from './findings.ts';
 
 const at = (second: number) => new Date(second * 1_000).toISOString();
 const port = findingOf('db', 'port-closed:5432', { since: at(100) });

@@ -11,17 +11,17 @@ import {
   startMsOf,
 } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import { togetherMs } from '../../core/findings/began-together.js';
-import { countsSiteOf } from '../common/counted-sites.js';
-import { isOwnerSelected, ownerSelectorOf, selectsOwners } from '../../core/policy/owner-selector.js';
-import type { MaintenanceWindow } from '../../core/policy/sections/windows.js';
-import { isSelected, type NodeSelector } from '../../core/policy/selector.js';
-import { isAbsence, kindOf } from '../../core/findings/finding-kinds.js';
-import { allExceptions, type ExceptionSwitch, findException } from '../../core/findings/exceptions.js';
-import { silenceExceptions } from './exceptions.js';
-import { decodeSilence } from './record.js';
-import { openSpanOf } from './windows.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import { countsSiteOf } from '../common/counted-sites.ts';
+import { isOwnerSelected, ownerSelectorOf, selectsOwners } from '../../core/policy/owner-selector.ts';
+import type { MaintenanceWindow } from '../../core/policy/sections/windows.ts';
+import { isSelected, type NodeSelector } from '../../core/policy/selector.ts';
+import { isAbsence, kindOf } from '../../core/findings/finding-kinds.ts';
+import { allExceptions, type ExceptionSwitch, findException } from '../../core/findings/exceptions.ts';
+import { silenceExceptions } from './exceptions.ts';
+import { decodeSilence } from './record.ts';
+import { openSpanOf } from './windows.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
 
 /** The kind of finding that tells of a silence for all machines. No silence can mute this finding. */
 export const announcementCause = 'silenced-everywhere';

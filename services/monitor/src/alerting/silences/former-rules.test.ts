@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { attachSilences } from './findings.js';
-import { withCurrentRules } from './former-rules.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { attachSilences } from './findings.ts';
+import { withCurrentRules } from './former-rules.ts';
 
 const nodes = ['web-1', 'web-2'].map((id) => ({ id, name: id, labels: {} }));
 

@@ -1,6 +1,6 @@
 /** Keeps the silences, windows and mutes that were written for release 0.5.0 matching the findings of today. */
 import { checkNamesOf, type Finding } from '@starling/contract';
-import type { Mute } from './findings.js';
+import type { Mute } from './findings.ts';
 
 /**
  * Adds to each silence its copies with today's rule. A rule with the former name of an entrance, such as `check:web-1:443`,

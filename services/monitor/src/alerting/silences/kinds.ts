@@ -1,5 +1,5 @@
 /** The kinds of findings that announce a silence for all nodes, and a new mute. */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const silenceKinds: FindingKinds = {
   'mute-added': {

@@ -1,7 +1,7 @@
 /** Tells the watchers of a Kubernetes cluster which labels of namespaces and workloads the silences need. */
-import { labelKeysOf, ownerSelectorOf } from '../../core/policy/owner-selector.js';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { decodeSilence, silencesKind } from './record.js';
+import { labelKeysOf, ownerSelectorOf } from '../../core/policy/owner-selector.ts';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { decodeSilence, silencesKind } from './record.ts';
 
 export function silencedLabelKeys({ network }: Pick<FeatureContext, 'network'>): string[] {
   // Several nodes repeat each silence.

@@ -1,17 +1,17 @@
 import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
-import { allExceptions } from '../../core/findings/exceptions.js';
-import type { PolicyInForce } from '../../core/policy/policy.js';
-import { finderViewOf } from '../../core/findings/finder.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import { createSigner, hourMs } from '../../../../telemetry/src/replicated/replicated.fixture.js';
-import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { silencesFeature } from './node.js';
-import { silencesKind } from './record.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.ts';
+import { allExceptions } from '../../core/findings/exceptions.ts';
+import type { PolicyInForce } from '../../core/policy/policy.ts';
+import { finderViewOf } from '../../core/findings/finder.ts';
+import { notificationsKind } from '../../records/notification-records.ts';
+import { createSigner, hourMs } from '../../../../telemetry/src/replicated/replicated.fixture.ts';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { silencesFeature } from './node.ts';
+import { silencesKind } from './record.ts';
 
 type Query = Parameters<RouteHandlers['addSilence']>[0]['query'];
 

@@ -19,23 +19,23 @@ import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse }
 import type { EntryDraft } from '@starling/gossip/format';
 import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
-import { findingKinds } from '../../core/findings/finding-kinds.js';
-import { rulesKind } from '../../core/rules/rules-record.js';
-import type { Feature, FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf, type Finder } from '../../core/findings/finder.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import { allFormerNamesOf } from '../../records/entrances/former-names.js';
+import { findingKinds } from '../../core/findings/finding-kinds.ts';
+import { rulesKind } from '../../core/rules/rules-record.ts';
+import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf, type Finder } from '../../core/findings/finder.ts';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import { allFormerNamesOf } from '../../records/entrances/former-names.ts';
 import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
-import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.js';
-import { MuteAnnouncements, SilenceAnnouncements } from './announcements.js';
-import { watchForClockJump } from './clock-jumps.js';
-import { attachSilences, endlessSilencesOf, openWindowsOf, silencesOf } from './findings.js';
-import { withCurrentRules } from './former-rules.js';
-import { cancellationsFile, OwnCancellations } from './own-cancellations.js';
-import { describeEntry, encodeSilence, silencesKind } from './record.js';
-import { readSilenceRequest } from './request.js';
-import { checkRuleName } from './rule-names.js';
+import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.ts';
+import { MuteAnnouncements, SilenceAnnouncements } from './announcements.ts';
+import { watchForClockJump } from './clock-jumps.ts';
+import { attachSilences, endlessSilencesOf, openWindowsOf, silencesOf } from './findings.ts';
+import { withCurrentRules } from './former-rules.ts';
+import { cancellationsFile, OwnCancellations } from './own-cancellations.ts';
+import { describeEntry, encodeSilence, silencesKind } from './record.ts';
+import { readSilenceRequest } from './request.ts';
+import { checkRuleName } from './rule-names.ts';
 
 const settings = {
   announcesSilences: setting(

@@ -4,7 +4,7 @@
  */
 import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import { type State, type StateDeclaration, stored } from '@starling/runtime';
-import { encodeSilence, silencesKind } from './record.js';
+import { encodeSilence, silencesKind } from './record.ts';
 
 type Cancellation = Pick<ReplicatedEntry, 'key' | 'version' | 'expiresAtMs'>;
 

@@ -1,9 +1,9 @@
 /** Validates a user's request for a new silence. */
 import { findNodes, maxSilenceTextBytes, type NodeStatus, printable, ProblemError } from '@starling/contract';
 import { parseDuration, readDuration } from '@starling/runtime';
-import { ownerSelectorOf } from '../../core/policy/owner-selector.js';
-import { selectsNode } from './findings.js';
-import { maxSilenceMs, type SilenceValue } from './record.js';
+import { ownerSelectorOf } from '../../core/policy/owner-selector.ts';
+import { selectsNode } from './findings.ts';
+import { maxSilenceMs, type SilenceValue } from './record.ts';
 
 type Query = Readonly<Partial<Record<'node' | 'label' | 'rule' | 'for' | 'start' | 'reason', string>>>;
 

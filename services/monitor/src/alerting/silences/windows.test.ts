@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readPolicy } from '../../core/policy/policy.js';
-import { openSpanOf } from './windows.js';
+import { readPolicy } from '../../core/policy/policy.ts';
+import { openSpanOf } from './windows.ts';
 
 async function read(fields: string) {
   const policy = await readPolicy(`windows: { backup: { ${fields} } }`);

@@ -1,7 +1,7 @@
 /** Works out when a weekly maintenance window is open, by the local time of its time zone. */
 import { dayMs, minuteMs } from '@starling/contract';
-import type { MaintenanceWindow } from '../../core/policy/sections/windows.js';
-import { zoneOffsetMs } from '../../platform/time-zones.js';
+import type { MaintenanceWindow } from '../../core/policy/sections/windows.ts';
+import { zoneOffsetMs } from '../../platform/time-zones.ts';
 
 /**
  * Returns the Unix times at which the window opened and closes, or null if the window is closed now. When the clocks go back, the window

@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { balanced, closed, database, down, failing, group, learned } from './cases.fixture.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
+import { balanced, closed, database, down, failing, group, learned } from './cases.fixture.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
 
 const sites = graphOf({ 'check//shop': [database], 'check//blog': [database], 'port/app/80': [database] });
 const riskOfFirst = (findings: Finding[], nowMinute = 0.2, graph = sites) =>

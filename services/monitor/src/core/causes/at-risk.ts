@@ -2,13 +2,13 @@
  * Names the checks that a new fault is about to take down. A lost machine is known within seconds, and a check needs longer
  * to fail. The first message therefore names these checks, and their failure needs no second message.
  */
-import { type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.js';
-import type { Blames } from './blame.js';
-import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isFullDisk, isStoppedOnRequest, isSuspicion } from './fault.js';
-import type { Graph } from './graph.js';
-import { spreadFaults } from './spread.js';
-import { anyDiskOf, parseSubject, type SubjectId } from './subject.js';
+import { type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.ts';
+import type { Blames } from './blame.ts';
+import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.ts';
+import { type Fault, type GroupingContext, isFullDisk, isStoppedOnRequest, isSuspicion } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { spreadFaults } from './spread.ts';
+import { anyDiskOf, parseSubject, type SubjectId } from './subject.ts';
 
 /** After these times, the checks above a fault have been probed, so that a check without a finding is safe. */
 const riskTimes = { withoutVictimMs: 45_000, withVictimMs: 120_000 } as const;

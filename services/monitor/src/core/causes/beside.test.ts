@@ -1,9 +1,9 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { compareLeads, explanationsFromBeside } from './beside.js';
-import { closed, faultOf, quiet, undated } from './cases.fixture.js';
-import { certainties } from './evidence.js';
-import { findingAbout } from './graph.fixture.js';
+import { compareLeads, explanationsFromBeside } from './beside.ts';
+import { closed, faultOf, quiet, undated } from './cases.fixture.ts';
+import { certainties } from './evidence.ts';
+import { findingAbout } from './graph.fixture.ts';
 
 function explain(finding: Finding, others: Finding[]): string {
   const victim = faultOf(finding);

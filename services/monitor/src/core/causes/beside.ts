@@ -1,7 +1,7 @@
 /** Explains a fault from beside, by a stronger fault of the same resource, as a full disk explains its own forecast. */
-import { type Blame, certainties, doubtOf, doubts, hasKilled } from './evidence.js';
-import { type Fault, isDated } from './fault.js';
-import { anyDiskOf, type SubjectId } from './subject.js';
+import { type Blame, certainties, doubtOf, doubts, hasKilled } from './evidence.ts';
+import { type Fault, isDated } from './fault.ts';
+import { anyDiskOf, type SubjectId } from './subject.ts';
 
 /** Two findings about one resource are one fault if the leading finding began within these times around the other. */
 const sameFault = { beforeMs: 15 * 60_000, afterMs: 3 * 60_000 } as const;

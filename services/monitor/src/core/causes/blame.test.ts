@@ -1,11 +1,11 @@
 /** The choice between several faults that could each explain a victim. */
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { kindOf } from '../findings/finding-kinds.js';
-import { blame } from './blame.js';
-import type { Graph } from './graph.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import type { Need } from './subject.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { blame } from './blame.ts';
+import type { Graph } from './graph.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import type { Need } from './subject.ts';
 
 const learned = (subject: string, more: Partial<Need> = {}): Need => ({ subject, origin: 'learned', ...more });
 const causeOf = (victim: Finding, others: Finding[], graph: Graph) =>

@@ -6,15 +6,15 @@
  * least doubt, two unrelated faults stay apart even if they have a victim in common.
  */
 import type { Finding } from '@starling/contract';
-import type { KindOf } from '../findings/finding-kind.js';
-import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.js';
-import { compareLeads, explanationsFromBeside } from './beside.js';
-import { faultsWithLateEvidence } from './broad-faults.js';
-import { type Blame, datingLagOf, harmDeadlineOf, hasKilled } from './evidence.js';
-import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.js';
-import type { Graph } from './graph.js';
-import { type Candidate, type Objection, objectionTo } from './objections.js';
-import { spreadFaults } from './spread.js';
+import type { KindOf } from '../findings/finding-kind.ts';
+import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.ts';
+import { compareLeads, explanationsFromBeside } from './beside.ts';
+import { faultsWithLateEvidence } from './broad-faults.ts';
+import { type Blame, datingLagOf, harmDeadlineOf, hasKilled } from './evidence.ts';
+import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { type Candidate, type Objection, objectionTo } from './objections.ts';
+import { spreadFaults } from './spread.ts';
 
 /** A fault below a victim, with the entry that has ruled the fault out as the cause of that victim. */
 export interface Dismissal extends Candidate {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { canDoHarm, faultsWithLateEvidence, isBroad, isWitnessed } from './broad-faults.js';
-import { closed, database, down, faultOf } from './cases.fixture.js';
-import { findingAbout } from './graph.fixture.js';
+import { canDoHarm, faultsWithLateEvidence, isBroad, isWitnessed } from './broad-faults.ts';
+import { closed, database, down, faultOf } from './cases.fixture.ts';
+import { findingAbout } from './graph.fixture.ts';
 
 const overload = findingAbout('machine/a/', 'overloaded');
 const pressure = findingAbout('memory/a/', 'memory-pressure');

@@ -3,9 +3,9 @@
  * their faults. Reaching such a broad fault is therefore no evidence. The fault explains only harm of its own kind, and
  * never a fault that was seen at its own service.
  */
-import type { Link } from './evidence.js';
-import { type Fault, isFrozen, isFullDisk } from './fault.js';
-import { anyDiskOf, type SubjectType } from './subject.js';
+import type { Link } from './evidence.ts';
+import { type Fault, isFrozen, isFullDisk } from './fault.ts';
+import { anyDiskOf, type SubjectType } from './subject.ts';
 
 /** The subjects that stand for what a whole network or cluster shares. */
 export const sharedServiceTypes: readonly SubjectType[] = ['resolver', 'cluster'];

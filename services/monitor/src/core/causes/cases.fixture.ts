@@ -1,12 +1,12 @@
 /** The findings, edges and graphs that the tests of the rules share. */
 import type { Finding } from '@starling/contract';
-import { kindOf } from '../findings/finding-kinds.js';
-import type { FindingDraft } from '../findings/finder.js';
-import { type Fault, faultsOf, noHistory } from './fault.js';
-import type { Graph } from './graph.js';
-import { findingAbout, graphOf, startMs } from './graph.fixture.js';
-import { groupFindings, type GroupingOptions } from './grouping.js';
-import type { Need } from './subject.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import type { FindingDraft } from '../findings/finder.ts';
+import { type Fault, faultsOf, noHistory } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { findingAbout, graphOf, startMs } from './graph.fixture.ts';
+import { groupFindings, type GroupingOptions } from './grouping.ts';
+import type { Need } from './subject.ts';
 
 export const database = 'port/db/5432';
 export const recovering = { ...noHistory, wasExpected: (): boolean => true };

@@ -4,9 +4,9 @@
  */
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { KindOf } from '../findings/finding-kind.js';
-import type { Graph } from './graph.js';
-import { parseSubject, type Subject } from './subject.js';
+import type { KindOf } from '../findings/finding-kind.ts';
+import type { Graph } from './graph.ts';
+import { parseSubject, type Subject } from './subject.ts';
 
 export class CauseSearch {
   readonly #kindOf: KindOf;

@@ -1,12 +1,12 @@
 /** The two ways in which the same fault of many machines becomes one finding. */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { finderViewOf } from '../findings/finder.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import { closed, down, quiet, undated } from './cases.fixture.js';
-import { withCommonFaults } from './everywhere.js';
-import { findingAbout, startMs } from './graph.fixture.js';
-import { isOfMostMachines, withFaultsOfMostMachines } from './most-machines.js';
+import { finderViewOf } from '../findings/finder.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { closed, down, quiet, undated } from './cases.fixture.ts';
+import { withCommonFaults } from './everywhere.ts';
+import { findingAbout, startMs } from './graph.fixture.ts';
+import { isOfMostMachines, withFaultsOfMostMachines } from './most-machines.ts';
 
 describe('DNS that fails on most machines', () => {
   const nodes = Array.from('abcde', (id) => ({ id, name: id, state: id < 'd' ? 'alive' : 'dead', labels: {} }));

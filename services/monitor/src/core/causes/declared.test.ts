@@ -1,9 +1,9 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf } from '../findings/finder.js';
-import { type Policy, readPolicy } from '../policy/policy.js';
-import { declaredPart } from './declared.js';
-import { parseSubject } from './subject.js';
+import { finderViewOf } from '../findings/finder.ts';
+import { type Policy, readPolicy } from '../policy/policy.ts';
+import { declaredPart } from './declared.ts';
+import { parseSubject } from './subject.ts';
 
 async function policyOf(text: string): Promise<Policy> {
   const policy = await readPolicy(text);

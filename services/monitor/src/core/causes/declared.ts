@@ -1,10 +1,10 @@
 /** The edges that the policy declares with `needs`. */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../findings/finder.js';
-import type { DeclaredNeed } from '../policy/needs.js';
-import type { Policy } from '../policy/policy.js';
-import { isSelected } from '../policy/selector.js';
-import { type GraphPart, type Need, type Subject, type SubjectId, subjectId } from './subject.js';
+import type { FinderView } from '../findings/finder.ts';
+import type { DeclaredNeed } from '../policy/needs.ts';
+import type { Policy } from '../policy/policy.ts';
+import { isSelected } from '../policy/selector.ts';
+import { type GraphPart, type Need, type Subject, type SubjectId, subjectId } from './subject.ts';
 
 export function declaredPart({ checks, jobs }: Pick<Policy, 'checks' | 'jobs'>, { nodes }: FinderView): GraphPart {
   let nodesByKey: ReadonlyMap<string, NodeStatus> | undefined;

@@ -1,9 +1,9 @@
 /** Adds one finding for a fault that most machines report. The findings of the single machines become its victims. */
 import { type Finding, nounOfMembers, startMsOf } from '@starling/contract';
-import { kindOf } from '../findings/finding-kinds.js';
-import { completeFinding, type FinderView } from '../findings/finder.js';
-import { findCommonFault, type MachineFault } from '../findings/common-fault.js';
-import { subjectId } from './subject.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { completeFinding, type FinderView } from '../findings/finder.ts';
+import { findCommonFault, type MachineFault } from '../findings/common-fault.ts';
+import { subjectId } from './subject.ts';
 
 export function withCommonFaults(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const faultsByCause = new Map<string, Map<string, MachineFault>>();

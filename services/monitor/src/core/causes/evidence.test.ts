@@ -1,8 +1,8 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { allExceptions } from '../findings/exceptions.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import { closed, database, down, faultOf, minutes, undated, withoutSubject } from './cases.fixture.js';
+import { allExceptions } from '../findings/exceptions.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { closed, database, down, faultOf, minutes, undated, withoutSubject } from './cases.fixture.ts';
 import {
   datingLagOf,
   doubtOf,
@@ -11,8 +11,8 @@ import {
   isFailing,
   latestStartOf,
   stoppedSubjectsOf,
-} from './evidence.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
+} from './evidence.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
 
 const slow = findingAbout('check//shop', 'check-slow');
 const workedAt = (minute: number) => ({ graph: graphOf({}, { 'check//shop': minute }), exceptions: allExceptions });

@@ -3,10 +3,10 @@
  * since the fault began, or since an edge that leads to the fault began to fail.
  */
 import type { Finding } from '@starling/contract';
-import type { KindOf } from '../findings/finding-kind.js';
-import { type Exception, holds } from '../findings/exceptions.js';
-import { type Fault, faultsOf, type GroupingContext, isDated, isFullDisk, stoppedSubjectsIn } from './fault.js';
-import type { Need, SubjectId } from './subject.js';
+import type { KindOf } from '../findings/finding-kind.ts';
+import { type Exception, holds } from '../findings/exceptions.ts';
+import { type Fault, faultsOf, type GroupingContext, isDated, isFullDisk, stoppedSubjectsIn } from './fault.ts';
+import type { Need, SubjectId } from './subject.ts';
 
 /** How sure a link between a victim and its cause is, from most to least. */
 export const certainties = ['certain', 'probable', 'possible'] as const;

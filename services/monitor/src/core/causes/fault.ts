@@ -1,9 +1,9 @@
 /** The input of the grouping. Each finding becomes one typed fault, so that no rule looks up a kind or parses a text. */
 import { type Facts, factsOf, type Finding, startMsOf } from '@starling/contract';
-import type { FindingKind, KindOf } from '../findings/finding-kind.js';
-import type { ExceptionSwitch } from '../findings/exceptions.js';
-import type { Graph } from './graph.js';
-import { parseSubject, type Subject, type SubjectId } from './subject.js';
+import type { FindingKind, KindOf } from '../findings/finding-kind.ts';
+import type { ExceptionSwitch } from '../findings/exceptions.ts';
+import type { Graph } from './graph.ts';
+import { parseSubject, type Subject, type SubjectId } from './subject.ts';
 
 export interface Fault {
   readonly finding: Finding;

@@ -1,11 +1,11 @@
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { kindOf } from '../findings/finding-kinds.js';
-import { group, learned, quiet } from './cases.fixture.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import { Graph } from './graph.js';
-import { groupFindings } from './grouping.js';
-import type { Need, Subject } from './subject.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { group, learned, quiet } from './cases.fixture.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import { Graph } from './graph.ts';
+import { groupFindings } from './grouping.ts';
+import type { Need, Subject } from './subject.ts';
 
 const edges = {
   'check//shop': ['port/web/80'],

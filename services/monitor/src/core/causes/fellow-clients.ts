@@ -5,12 +5,12 @@
  * cannot tell that worker from an unrelated client of a shared database. So a client that fails together with the check is
  * mentioned as possibly related, and is never blamed.
  */
-import type { Blames, Dismissal } from './blame.js';
-import { doubts, harmDeadlineOf } from './evidence.js';
-import { type Fault, type GroupingContext } from './fault.js';
-import type { Graph } from './graph.js';
-import { type Objection, objectionTo } from './objections.js';
-import { type Need, parseSubject, type SubjectId, subjectId } from './subject.js';
+import type { Blames, Dismissal } from './blame.ts';
+import { doubts, harmDeadlineOf } from './evidence.ts';
+import { type Fault, type GroupingContext } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { type Objection, objectionTo } from './objections.ts';
+import { type Need, parseSubject, type SubjectId, subjectId } from './subject.ts';
 
 /** A check is probed at least once a minute, and both findings may be dated late. */
 const togetherMs = 120_000;

@@ -1,8 +1,8 @@
 /** Builds findings and graphs from short descriptions. Each test node's id is its name. */
 import type { Finding, NodeStatus } from '@starling/contract';
-import { completeFinding, type FindingDraft } from '../findings/finder.js';
-import { Graph } from './graph.js';
-import { type Need, parseSubject, type SubjectId } from './subject.js';
+import { completeFinding, type FindingDraft } from '../findings/finder.ts';
+import { Graph } from './graph.ts';
+import { type Need, parseSubject, type SubjectId } from './subject.ts';
 
 export const startMs = Date.UTC(2026, 11, 22, 6, 0);
 

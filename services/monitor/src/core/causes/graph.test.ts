@@ -1,10 +1,10 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it, vi } from 'vitest';
-import { closed, database, learned, withoutSubject } from './cases.fixture.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import { Graph, isAssumedSharedNeed } from './graph.js';
-import { listGraph } from './listing.js';
-import { anyDiskOf } from './subject.js';
+import { closed, database, learned, withoutSubject } from './cases.fixture.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import { Graph, isAssumedSharedNeed } from './graph.ts';
+import { listGraph } from './listing.ts';
+import { anyDiskOf } from './subject.ts';
 
 const resources = ['machine/a/', 'disk/a/', 'memory/a/', 'cpu/a/'];
 

@@ -1,9 +1,9 @@
 /** Joins the parts of the graph that the features contribute. Edges are computed on demand, and only once. */
 import { joinsOneService, placesOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../findings/finder.js';
+import type { FinderView } from '../findings/finder.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { hostOfReplica } from './replica-hosts.js';
+import { hostOfReplica } from './replica-hosts.ts';
 import {
   type GraphPart,
   type Need,
@@ -13,7 +13,7 @@ import {
   type Subject,
   type SubjectId,
   subjectId,
-} from './subject.js';
+} from './subject.ts';
 
 /** No walk is longer. This is enough for a victim on each of 10,000 machines, with all that the victim needs there. */
 const maxReachedSubjects = 100_000;

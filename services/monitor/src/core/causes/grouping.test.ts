@@ -1,15 +1,15 @@
 import { describeAffected, type Finding, groupByIncident, type NodeStatus } from '@starling/contract';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { finderViewOf } from '../findings/finder.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import { CauseSearch } from './cause-search.js';
-import { withCommonFaults } from './everywhere.js';
-import { findingAbout, graphOf, startMs } from './graph.fixture.js';
-import { Graph } from './graph.js';
-import { type Grouping, groupFindings as groupWithOptions } from './grouping.js';
-import { listGraph } from './listing.js';
-import type { Need } from './subject.js';
+import { finderViewOf } from '../findings/finder.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { CauseSearch } from './cause-search.ts';
+import { withCommonFaults } from './everywhere.ts';
+import { findingAbout, graphOf, startMs } from './graph.fixture.ts';
+import { Graph } from './graph.ts';
+import { type Grouping, groupFindings as groupWithOptions } from './grouping.ts';
+import { listGraph } from './listing.ts';
+import type { Need } from './subject.ts';
 
 const groupFindings = (findings: readonly Finding[], graph: Graph): Grouping =>
   groupWithOptions(findings, graph, { kindOf });

@@ -7,11 +7,11 @@
  */
 import { type Finding, groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { KindOf } from '../findings/finding-kind.js';
-import { allExceptions, type Exception, holds } from '../findings/exceptions.js';
-import { checksAtRisk, disksAwaitingProbes } from './at-risk.js';
-import { type Blames, findCauses } from './blame.js';
-import { type Blame, certainties, doubts } from './evidence.js';
+import type { KindOf } from '../findings/finding-kind.ts';
+import { allExceptions, type Exception, holds } from '../findings/exceptions.ts';
+import { checksAtRisk, disksAwaitingProbes } from './at-risk.ts';
+import { type Blames, findCauses } from './blame.ts';
+import { type Blame, certainties, doubts } from './evidence.ts';
 import {
   type Fault,
   faultsOf,
@@ -22,13 +22,13 @@ import {
   type NodeHistory,
   noHistory,
   withFinding,
-} from './fault.js';
-import { withFellowClients } from './fellow-clients.js';
-import type { Graph } from './graph.js';
-import { harmlessAttemptsIn, withAnnouncedAbsences, withServedClients } from './harm.js';
-import { type GroupedFinding, otherFaultsOf } from './other-faults.js';
-import type { SubjectId } from './subject.js';
-import { withQuietIf } from '../findings/quiet.js';
+} from './fault.ts';
+import { withFellowClients } from './fellow-clients.ts';
+import type { Graph } from './graph.ts';
+import { harmlessAttemptsIn, withAnnouncedAbsences, withServedClients } from './harm.ts';
+import { type GroupedFinding, otherFaultsOf } from './other-faults.ts';
+import type { SubjectId } from './subject.ts';
+import { withQuietIf } from '../findings/quiet.ts';
 
 /** The first message about an incident with `awaitsCause` waits at most this long for evidence of a cause or of harm. */
 export const causeWaitMs = 15_000;

@@ -3,12 +3,12 @@
  * does no harm, so that the fault cannot take the blame for the next outage.
  */
 import type { Finding } from '@starling/contract';
-import type { KindOf } from '../findings/finding-kind.js';
-import { allExceptions, type ExceptionSwitch } from '../findings/exceptions.js';
-import { doubtOf, harmDeadlineOf } from './evidence.js';
-import { faultsOf, isDated } from './fault.js';
-import type { Graph } from './graph.js';
-import { anyDiskOf, type SubjectId } from './subject.js';
+import type { KindOf } from '../findings/finding-kind.ts';
+import { allExceptions, type ExceptionSwitch } from '../findings/exceptions.ts';
+import { doubtOf, harmDeadlineOf } from './evidence.ts';
+import { faultsOf, isDated } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { anyDiskOf, type SubjectId } from './subject.ts';
 
 /** Returns the Unix time after which a passing test clears the new faults below a subject, or null if there are none. */
 export type TestTimeOf = (subject: SubjectId) => number | null;

@@ -1,9 +1,9 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { balanced, closed, database, group, groupWith, learned } from './cases.fixture.js';
-import { noHistory } from './fault.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import type { Need } from './subject.js';
+import { balanced, closed, database, group, groupWith, learned } from './cases.fixture.ts';
+import { noHistory } from './fault.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import type { Need } from './subject.ts';
 
 const member = (subject: string, more: Partial<Need> = {}): Need =>
   learned(subject, { pool: 'app', state: 'working', ...more });

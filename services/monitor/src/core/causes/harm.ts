@@ -5,13 +5,13 @@
  */
 import { factsOf, type Finding, listOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { withClause } from '../findings/finder.js';
-import { type Exception, holds } from '../findings/exceptions.js';
-import { isFailing } from './evidence.js';
-import { type Fault, type GroupingContext, stoppedSubjectsIn, withFinding } from './fault.js';
-import type { Graph } from './graph.js';
-import { parseSubject, type SubjectId } from './subject.js';
-import { withQuietIf } from '../findings/quiet.js';
+import { withClause } from '../findings/finder.ts';
+import { type Exception, holds } from '../findings/exceptions.ts';
+import { isFailing } from './evidence.ts';
+import { type Fault, type GroupingContext, stoppedSubjectsIn, withFinding } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { parseSubject, type SubjectId } from './subject.ts';
+import { withQuietIf } from '../findings/quiet.ts';
 
 const maxSubjectsBelowChecks = 10_000;
 /** A router counts a request that hangs only when its visitor gives up. */

@@ -1,10 +1,10 @@
 /** Which finding is a witnessed cause, which victim stands for the harm, and which leads an incident gets. */
 import { describeFinding, type Finding, type Lead } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { portFaults } from '../../records/served-ports.js';
-import { closed, database, down, quiet, undated, withoutSubject } from './cases.fixture.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import { hasOnlyScatteredHarm, isWitnessedCause, leadOf, rankLeads, withHarmsAndLeads } from './leads.js';
+import { portFaults } from '../../records/served-ports.ts';
+import { closed, database, down, quiet, undated, withoutSubject } from './cases.fixture.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import { hasOnlyScatteredHarm, isWitnessedCause, leadOf, rankLeads, withHarmsAndLeads } from './leads.ts';
 
 const crash = closed(database);
 const errors = findingAbout(database, 'service-errors');

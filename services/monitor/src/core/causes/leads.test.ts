@@ -7,9 +7,9 @@ import {
   type Lead,
 } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { completeFinding } from '../findings/finder.js';
-import { graphOf } from './graph.fixture.js';
-import { withHarmsAndLeads } from './leads.js';
+import { completeFinding } from '../findings/finder.ts';
+import { graphOf } from './graph.fixture.ts';
+import { withHarmsAndLeads } from './leads.ts';
 
 const graph = graphOf({ 'check//shop': ['check//api'], 'check//api': ['port/db/5432'] });
 

@@ -16,9 +16,9 @@ import {
   maxLeadsInMessage,
   raisesAlert,
 } from '@starling/contract';
-import { isHarm, isOutage, kindOf } from '../findings/finding-kinds.js';
-import { portFaultOf } from '../../records/earlier-texts.js';
-import type { Graph } from './graph.js';
+import { isHarm, isOutage, kindOf } from '../findings/finding-kinds.ts';
+import { portFaultOf } from '../../records/earlier-texts.ts';
+import type { Graph } from './graph.ts';
 
 /** The types of leads, from the first rank to the last. Leads of one type keep their order, which is deepest first. */
 const leadTypes = [

@@ -1,10 +1,10 @@
 /** Lists the graph for the API. */
 import { describeSubject, type Finding, type GraphResponse, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { kindOf } from '../findings/finding-kinds.js';
-import type { FinderView } from '../findings/finder.js';
-import type { Graph } from './graph.js';
-import { parseSubject, type SubjectId, subjectId, type SubjectType } from './subject.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import type { FinderView } from '../findings/finder.ts';
+import type { Graph } from './graph.ts';
+import { parseSubject, type SubjectId, subjectId, type SubjectType } from './subject.ts';
 
 const maxSubjects = 5_000;
 /** The walk begins at this many subjects, the most relevant first, and ends after `maxWalked`, so that it stalls no node. */

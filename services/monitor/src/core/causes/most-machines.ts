@@ -5,10 +5,10 @@
  *     most machines have a failed systemd unit (4 of 5): for example, shop on web-1 failed (exit code 1)
  */
 import { describeFinding, describeTitle, type Finding, groupBy, startMsOf } from '@starling/contract';
-import type { KindOf } from '../findings/finding-kind.js';
-import { completeFinding } from '../findings/finder.js';
-import { togetherMs } from '../findings/began-together.js';
-import type { GroupedFinding, Mentions } from './other-faults.js';
+import type { KindOf } from '../findings/finding-kind.ts';
+import { completeFinding } from '../findings/finder.ts';
+import { togetherMs } from '../findings/began-together.ts';
+import type { GroupedFinding, Mentions } from './other-faults.ts';
 
 export interface MostMachinesOptions {
   readonly kindOf: KindOf;

@@ -12,14 +12,14 @@
  * The node calls the grouping itself. This feature adds the declared edges and the faults of most machines, and serves the
  * graph.
  */
-import type { Feature } from '../feature/feature.js';
+import type { Feature } from '../feature/feature.ts';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../feature/needs.js';
-import { finderViewOf } from '../findings/finder.js';
+import type { Needs } from '../feature/needs.ts';
+import { finderViewOf } from '../findings/finder.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
-import { declaredPart } from './declared.js';
-import { withCommonFaults } from './everywhere.js';
-import { listGraph } from './listing.js';
+import { declaredPart } from './declared.ts';
+import { withCommonFaults } from './everywhere.ts';
+import { listGraph } from './listing.ts';
 
 export const graphFeature: Feature<NoSettings, Needs<'policy' | 'findings' | 'graph'>> = {
   start: ({ policy, network, findings, graph }) => ({

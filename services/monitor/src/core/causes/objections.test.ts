@@ -1,9 +1,9 @@
 /** The limits of each objection, and of the way of a fault through the graph. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { allExceptions } from '../findings/exceptions.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import { blame } from './blame.js';
+import { allExceptions } from '../findings/exceptions.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { blame } from './blame.ts';
 import {
   causeOfFirst,
   closed,
@@ -19,12 +19,12 @@ import {
   shopWith,
   undated,
   withoutSubject,
-} from './cases.fixture.js';
-import { noHistory } from './fault.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import { type Graph, linkQualityOf } from './graph.js';
-import { spreadFaults } from './spread.js';
-import type { Need } from './subject.js';
+} from './cases.fixture.ts';
+import { noHistory } from './fault.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import { type Graph, linkQualityOf } from './graph.ts';
+import { spreadFaults } from './spread.ts';
+import type { Need } from './subject.ts';
 
 type Case = [title: string, victim: Finding, fault: Finding, graph: Graph];
 

@@ -2,11 +2,11 @@
  * The reasons for which a fault does not explain a victim, although the graph leads from the victim to the fault. The
  * principles always apply. Each exception can be switched off, so that the search can measure its value.
  */
-import { isOutage } from '../findings/finding-kinds.js';
-import { type Exception, findException, holds } from '../findings/exceptions.js';
-import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
-import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, isFullDisk, isPlanned, isStoppedOnRequest } from './fault.js';
+import { isOutage } from '../findings/finding-kinds.ts';
+import { type Exception, findException, holds } from '../findings/exceptions.ts';
+import { canDoHarm, isBroad, isWitnessed } from './broad-faults.ts';
+import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.ts';
+import { type Fault, type GroupingContext, isDated, isFullDisk, isPlanned, isStoppedOnRequest } from './fault.ts';
 
 /** A fault that has reached the subject of a victim. */
 export interface Candidate extends Link {

@@ -1,8 +1,8 @@
 /** Says what an incident has to do with the open faults below it that are not its cause. */
 import { describeFinding, type Finding } from '@starling/contract';
-import type { Blames, Dismissal } from './blame.js';
-import { type Fault, isSuspicion } from './fault.js';
-import { outlived } from './objections.js';
+import type { Blames, Dismissal } from './blame.ts';
+import { type Fault, isSuspicion } from './fault.ts';
+import { outlived } from './objections.ts';
 
 /** The findings behind the sentences in the two fields of these names. */
 export type Mentions = Readonly<Record<'alsoOpen' | 'possiblyRelated', readonly Finding[]>>;

@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { completeFinding } from '../findings/finder.js';
-import { withSharedReplicaAlerts } from './replica-alerts.js';
+import { completeFinding } from '../findings/finder.ts';
+import { withSharedReplicaAlerts } from './replica-alerts.ts';
 
 function alertOn(node: string, minute: number, service = 'shop/web'): Finding {
   const since = new Date(60_000 * minute).toISOString();

@@ -4,9 +4,9 @@
  * victims.
  */
 import { factsOf, type Finding, groupBy, readFilter, splitMetricId, startMsOf } from '@starling/contract';
-import { togetherMs } from '../findings/began-together.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import type { GroupedFinding } from './other-faults.js';
+import { togetherMs } from '../findings/began-together.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import type { GroupedFinding } from './other-faults.ts';
 
 /** @param findings the grouped findings */
 export function withSharedReplicaAlerts(

@@ -1,7 +1,7 @@
 /** What the grouping does with a finding once its cause is known: it mutes, lowers, delays or hides the finding. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { kindOf } from '../findings/finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.ts';
 import {
   causeOfFirst,
   closed,
@@ -13,10 +13,10 @@ import {
   recovering,
   shopWith,
   withoutSubject,
-} from './cases.fixture.js';
-import { noHistory } from './fault.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import { groupFindings } from './grouping.js';
+} from './cases.fixture.ts';
+import { noHistory } from './fault.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import { groupFindings } from './grouping.ts';
 
 const app = 'port/app/80';
 const shop = shopWith({});

@@ -1,7 +1,7 @@
 /** The rules of causes and severities, each with the case that it exists for. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it, vi } from 'vitest';
-import { kindOf } from '../findings/finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.ts';
 import {
   balanced,
   causeOfFirst,
@@ -13,14 +13,14 @@ import {
   learned,
   recovering,
   shopWith,
-} from './cases.fixture.js';
-import { noHistory } from './fault.js';
-import type { Graph } from './graph.js';
-import { findingAbout, graphOf, startMs } from './graph.fixture.js';
-import { groupFindings } from './grouping.js';
-import { HarmSearch, type TestTimeOf } from './harm-search.js';
-import { withFaultsOfMostMachines } from './most-machines.js';
-import type { Need } from './subject.js';
+} from './cases.fixture.ts';
+import { noHistory } from './fault.ts';
+import type { Graph } from './graph.ts';
+import { findingAbout, graphOf, startMs } from './graph.fixture.ts';
+import { groupFindings } from './grouping.ts';
+import { HarmSearch, type TestTimeOf } from './harm-search.ts';
+import { withFaultsOfMostMachines } from './most-machines.ts';
+import type { Need } from './subject.ts';
 
 describe('a cause needs evidence', () => {
   it('so a fault that the victim has outlived is only mentioned', () => {

@@ -1,11 +1,11 @@
 /** The searches that a new finding starts: for its cause below, and for its harm above. */
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { kindOf } from '../findings/finding-kinds.js';
-import { closed, database, down, minutes, shopWith, undated } from './cases.fixture.js';
-import { CauseSearch } from './cause-search.js';
-import { findingAbout } from './graph.fixture.js';
-import { HarmSearch } from './harm-search.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { closed, database, down, minutes, shopWith, undated } from './cases.fixture.ts';
+import { CauseSearch } from './cause-search.ts';
+import { findingAbout } from './graph.fixture.ts';
+import { HarmSearch } from './harm-search.ts';
 
 function subjectsSearchedFor(finding: Finding): string[] {
   const ids: string[] = [];

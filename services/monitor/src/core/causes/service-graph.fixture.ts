@@ -1,6 +1,6 @@
 /** Builds graphs and findings for tests. */
 import type { Finding } from '@starling/contract';
-import type { Graph } from './service-graph.js';
+import type { Graph } from './service-graph.ts';
 
 /** The id of a subject, and the id of a subject that the first one needs. */
 export type Pair = readonly [string, string];

@@ -10,7 +10,7 @@ import {
   groupBy,
   printable,
 } from '@starling/contract';
-import { parseSubject, subjectId } from './subject.js';
+import { parseSubject, subjectId } from './subject.ts';
 
 export type Graph = Pick<GraphResponse, 'subjects' | 'edges'>;
 export type Edge = Graph['edges'][number];

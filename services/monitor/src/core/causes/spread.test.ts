@@ -1,13 +1,13 @@
 /** The evidence that a fault collects on its way to the check of the shop. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { allExceptions } from '../findings/exceptions.js';
-import { closed, database, failing, faultOf, learned, minutes } from './cases.fixture.js';
-import { doubts, type Link } from './evidence.js';
-import { noHistory } from './fault.js';
-import { findingAbout, graphOf } from './graph.fixture.js';
-import { spreadFaults } from './spread.js';
-import type { Need } from './subject.js';
+import { allExceptions } from '../findings/exceptions.ts';
+import { closed, database, failing, faultOf, learned, minutes } from './cases.fixture.ts';
+import { doubts, type Link } from './evidence.ts';
+import { noHistory } from './fault.ts';
+import { findingAbout, graphOf } from './graph.fixture.ts';
+import { spreadFaults } from './spread.ts';
+import type { Need } from './subject.ts';
 
 type Edges = Record<string, (string | Need)[]>;
 

@@ -3,12 +3,12 @@
  * subject holds a bounded number of faults, so the cost is linear in the number of edges, and a cycle cannot keep a fault
  * spreading.
  */
-import { type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.js';
-import { sharedServiceTypes } from './broad-faults.js';
-import { doubtOf, doubts, harmDeadlineOf, harmDelays, isFailing, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, stoppedSubjectsIn } from './fault.js';
-import { type Graph, linkQualityOf } from './graph.js';
-import { anyDiskOf, type Need, parseSubject, type SubjectId, subjectId } from './subject.js';
+import { type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.ts';
+import { sharedServiceTypes } from './broad-faults.ts';
+import { doubtOf, doubts, harmDeadlineOf, harmDelays, isFailing, type Link } from './evidence.ts';
+import { type Fault, type GroupingContext, isDated, stoppedSubjectsIn } from './fault.ts';
+import { type Graph, linkQualityOf } from './graph.ts';
+import { anyDiskOf, type Need, parseSubject, type SubjectId, subjectId } from './subject.ts';
 
 const maxFaultsPerSubject = 8;
 const maxOwnNeeds = 32;

@@ -1,7 +1,7 @@
 /** The subjects of the graph of what needs what, and the edges that features contribute (docs/develop/extending.md). */
 import type { Place } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../records/finder-view.js';
+import type { FinderView } from '../../records/finder-view.ts';
 
 export const subjectTypes = [
   'zone',

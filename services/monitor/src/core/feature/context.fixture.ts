@@ -3,9 +3,9 @@ import type { NoSettings } from '@starling/telemetry/feature/feature';
 import {
   contextOf as telemetryContextOf,
   type ContextParts as TelemetryParts,
-} from '../../../../telemetry/src/feature/context.fixture.js';
-import type { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import type { FeatureContext, OwnMachine } from './feature.js';
+} from '../../../../telemetry/src/feature/context.fixture.ts';
+import type { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import type { FeatureContext, OwnMachine } from './feature.ts';
 
 export type ContextParts<Settings> = TelemetryParts<Settings> & { readonly machine?: Partial<OwnMachine> };
 

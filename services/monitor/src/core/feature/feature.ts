@@ -11,13 +11,13 @@ import type {
   RunningFeature as TelemetryHooks,
   SettingTable,
 } from '@starling/telemetry/feature/feature';
-import type { ApiServerProbe } from '../../platform/kubernetes/api-server.js';
-import type { Cluster } from '../../platform/kubernetes/cluster.js';
+import type { ApiServerProbe } from '../../platform/kubernetes/api-server.ts';
+import type { Cluster } from '../../platform/kubernetes/cluster.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import type { Graph } from '../causes/graph.js';
-import type { TestTimeOf } from '../causes/harm-search.js';
-import type { GraphSource, Subject } from '../causes/subject.js';
-import type { Finder, FinderView } from '../findings/finder.js';
+import type { Graph } from '../causes/graph.ts';
+import type { TestTimeOf } from '../causes/harm-search.ts';
+import type { GraphSource, Subject } from '../causes/subject.ts';
+import type { Finder, FinderView } from '../findings/finder.ts';
 import type { Explanation } from '@starling/telemetry/records/conditions';
 
 /** `Needed` is what the feature needs besides the context (needs.ts). `start` gets both in one object. */

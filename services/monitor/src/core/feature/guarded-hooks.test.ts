@@ -1,9 +1,9 @@
-import type { RunningFeature } from './feature.js';
+import type { RunningFeature } from './feature.ts';
 import { expect, it, vi } from 'vitest';
-import { createView, findingsOfView, other, self } from '../../../../../test/support/network-view.js';
-import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
+import { createView, findingsOfView, other, self } from '../../../../../test/support/network-view.ts';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { featureFailureMs, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
-import { guardedHooksOf } from './guarded-hooks.js';
+import { guardedHooksOf } from './guarded-hooks.ts';
 
 async function run(feature: RunningFeature & { offers?: object }, fallbacks?: object) {
   const { now, view, apply } = createView();

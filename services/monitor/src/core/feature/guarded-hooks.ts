@@ -1,8 +1,8 @@
 /** Keeps an error in one feature from hiding the findings of the others, and turns the error into a finding. */
 import type { NodeId } from '@starling/gossip';
 import type { IsolatedFeature } from '@starling/telemetry/feature/isolation';
-import type { FinderView, FindingDraft } from '../findings/finder.js';
-import type { RunningFeature } from './feature.js';
+import type { FinderView, FindingDraft } from '../findings/finder.ts';
+import type { RunningFeature } from './feature.ts';
 
 /** Returns all hooks of a feature of the monitor, none of which throws. */
 export function guardedHooksOf(isolated: IsolatedFeature<RunningFeature>, self: NodeId): RunningFeature {

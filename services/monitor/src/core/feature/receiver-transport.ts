@@ -1,6 +1,6 @@
 /** The interface through which notifications leave the node. */
 import type { StoredFile, StoredFileOptions } from '@starling/runtime';
-import type { FeatureContext } from './feature.js';
+import type { FeatureContext } from './feature.ts';
 
 export interface NamedAddress {
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { watchFile } from './watch-file.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { watchFile } from './watch-file.ts';
 
 it('a watched file is passed on at the start and once after each change, but not while it is half written', async () => {
   const host = new MemoryHost();

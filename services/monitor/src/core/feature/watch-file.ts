@@ -2,7 +2,7 @@
  * Watches a configuration file, such as the policy or the rules file. Unlike a watcher of the kernel, polling notices when
  * Kubernetes swaps a volume's symlink.
  */
-import type { FeatureContext } from './feature.js';
+import type { FeatureContext } from './feature.ts';
 
 const pollMs = 2_500;
 /** An idle node measures its machine at this interval, so the polls add no wake-up. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { allExceptions, type Exception, findException } from './exceptions.js';
+import { allExceptions, type Exception, findException } from './exceptions.ts';
 
 const mends = 'Seeds: a number is misjudged.';
 const table: readonly Exception<number>[] = [

@@ -16,14 +16,14 @@ import {
   withSubject,
 } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type SubjectId, subjectId } from '../causes/subject.js';
-import type { FinderView, NetworkSnapshot } from '../../records/finder-view.js';
-import type { Phrases } from './finding-kind.js';
-import { kindOf } from './finding-kinds.js';
+import { type SubjectId, subjectId } from '../causes/subject.ts';
+import type { FinderView, NetworkSnapshot } from '../../records/finder-view.ts';
+import type { Phrases } from './finding-kind.ts';
+import { kindOf } from './finding-kinds.ts';
 import { derived } from '@starling/telemetry/records/derived';
-import { withExpiredCertificates } from '../../records/expired-certificates.js';
-import { withPatience } from '../../records/stalls.js';
-import { type Quiet, quietOf } from './quiet.js';
+import { withExpiredCertificates } from '../../records/expired-certificates.ts';
+import { withPatience } from '../../records/stalls.ts';
+import { type Quiet, quietOf } from './quiet.ts';
 
 export type { FinderView, NetworkSnapshot };
 

@@ -1,10 +1,10 @@
 /** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
 import type { Finding, NodeStatus, Statement } from '@starling/contract';
-import type { Rule } from '../rules/rule.js';
-import type { SubjectType } from '../causes/subject.js';
-import type { Quiet } from './quiet.js';
-import type { Verdict } from '../incidents/problem.js';
-import type { FinderView } from '../../records/finder-view.js';
+import type { Rule } from '../rules/rule.ts';
+import type { SubjectType } from '../causes/subject.ts';
+import type { Quiet } from './quiet.ts';
+import type { Verdict } from '../incidents/problem.ts';
+import type { FinderView } from '../../records/finder-view.ts';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { withoutInhibited } from '../../../../../test/support/findings.js';
-import * as kindLists from './kind-lists.js';
-import { findingKinds } from './finding-kinds.js';
-import { completeFinding, type FindingDraft } from './finder.js';
+import { withoutInhibited } from '../../../../../test/support/findings.ts';
+import * as kindLists from './kind-lists.ts';
+import { findingKinds } from './finding-kinds.ts';
+import { completeFinding, type FindingDraft } from './finder.ts';
 
 const findingOf = (subject: FindingDraft['subject'], cause: string, isQuiet = false) =>
   completeFinding({ subject, cause, severity: 'critical', text: cause, isQuiet }, { nameOf: (id) => id });

@@ -3,8 +3,8 @@
  * are built from this table.
  */
 import type { Finding } from '@starling/contract';
-import * as kindLists from './kind-lists.js';
-import type { FindingKind, FindingKinds } from './finding-kind.js';
+import * as kindLists from './kind-lists.ts';
+import type { FindingKind, FindingKinds } from './finding-kind.ts';
 
 export const findingKinds: ReadonlyMap<string, FindingKind> = new Map(
   Object.values<FindingKinds>(kindLists).flatMap((list) => Object.entries(list)),

@@ -4,26 +4,26 @@
  */
 import { type Finding, isExpected, nounOfMembers, sortFindings } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { conditionFindings } from '../rules/findings.js';
-import { CauseSearch } from '../causes/cause-search.js';
-import { Graph } from '../causes/graph.js';
-import { groupFindings } from '../causes/grouping.js';
-import { HarmSearch } from '../causes/harm-search.js';
-import { withHarmsAndLeads } from '../causes/leads.js';
-import { withFaultsOfMostMachines } from '../causes/most-machines.js';
-import { withSharedReplicaAlerts } from '../causes/replica-alerts.js';
-import type { LoggedIncident } from '../incidents/incident.js';
-import { IncidentLog } from '../incidents/incident-log.js';
-import type { Problems } from '../incidents/problem.js';
-import { ProblemTracker } from '../incidents/tracker.js';
-import { watchedChecksOf } from '../policy/removed-check.js';
-import type { ReviewStage, RunningFeature } from '../feature/feature.js';
-import type { FindingResults, Needs } from '../feature/needs.js';
-import { currentViewOf, type Finder, type FinderView, runFinders } from './finder.js';
-import { isAbsence, kindOf } from './finding-kinds.js';
-import { allExceptions, type ExceptionSwitch } from './exceptions.js';
-import { ViewTracker } from './view-tracker.js';
-import type { Ending } from './finding-kind.js';
+import { conditionFindings } from '../rules/findings.ts';
+import { CauseSearch } from '../causes/cause-search.ts';
+import { Graph } from '../causes/graph.ts';
+import { groupFindings } from '../causes/grouping.ts';
+import { HarmSearch } from '../causes/harm-search.ts';
+import { withHarmsAndLeads } from '../causes/leads.ts';
+import { withFaultsOfMostMachines } from '../causes/most-machines.ts';
+import { withSharedReplicaAlerts } from '../causes/replica-alerts.ts';
+import type { LoggedIncident } from '../incidents/incident.ts';
+import { IncidentLog } from '../incidents/incident-log.ts';
+import type { Problems } from '../incidents/problem.ts';
+import { ProblemTracker } from '../incidents/tracker.ts';
+import { watchedChecksOf } from '../policy/removed-check.ts';
+import type { ReviewStage, RunningFeature } from '../feature/feature.ts';
+import type { FindingResults, Needs } from '../feature/needs.ts';
+import { currentViewOf, type Finder, type FinderView, runFinders } from './finder.ts';
+import { isAbsence, kindOf } from './finding-kinds.ts';
+import { allExceptions, type ExceptionSwitch } from './exceptions.ts';
+import { ViewTracker } from './view-tracker.ts';
+import type { Ending } from './finding-kind.ts';
 
 type FindingSource = Pick<
   RunningFeature,

@@ -1,6 +1,6 @@
 /** The kinds of findings that the node process raises itself, outside of any feature. */
 import { unableTo } from '@starling/contract';
-import type { FindingKinds } from './finding-kind.js';
+import type { FindingKinds } from './finding-kind.ts';
 
 export const nodeKinds: FindingKinds = {
   'feature-failed': {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { completeFinding } from './finder.js';
-import { type Quiet, quietIf, withQuietIf } from './quiet.js';
+import { completeFinding } from './finder.ts';
+import { type Quiet, quietIf, withQuietIf } from './quiet.ts';
 
 const findingWith = (quiet: Quiet) =>
   completeFinding({ subject: 'a', cause: 'check-down', severity: 'critical', text: '', ...quiet }, { nameOf: String });

@@ -8,8 +8,8 @@
  */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import { setEvaluator } from '@starling/telemetry/records/derived';
-import { type FinderView, finderViewOf } from './finder.js';
-import { StableStatuses } from './stable-statuses.js';
+import { type FinderView, finderViewOf } from './finder.ts';
+import { StableStatuses } from './stable-statuses.ts';
 
 interface Inputs {
   /** The revision of each kind of record at its first read, by the number of the kind. */

@@ -1,8 +1,8 @@
 /** Converts the start and the end of an incident to events for the timeline. */
 import { describeEnd, type TimelineEvent } from '@starling/contract';
-import { kindOf, isAbsence } from '../findings/finding-kinds.js';
-import { withText } from '../findings/finder.js';
-import type { LoggedIncident } from './incident.js';
+import { kindOf, isAbsence } from '../findings/finding-kinds.ts';
+import { withText } from '../findings/finder.ts';
+import type { LoggedIncident } from './incident.ts';
 
 /**
  * Maps some finding ids to a dedicated type of timeline event: a `missing` node gives a `failed` event, for example.

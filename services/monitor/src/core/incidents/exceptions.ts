@@ -3,9 +3,9 @@
  * a new cause takes the id of the older incident.
  */
 import { factsOf, type Finding, incidentLabelOf, isPartOfCause } from '@starling/contract';
-import { isLateness, kindOf } from '../findings/finding-kinds.js';
-import type { Exception } from '../findings/exceptions.js';
-import type { Problem } from './problem.js';
+import { isLateness, kindOf } from '../findings/finding-kinds.ts';
+import type { Exception } from '../findings/exceptions.ts';
+import type { Problem } from './problem.ts';
 
 /** People have got the id of an incident that has lasted this long. */
 const announcedMs = 30_000;

@@ -1,15 +1,15 @@
 import { type AsOf, type Finding, incidentIdOf, type NodeStatus, wholeIncidentsOf } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { hashOfId } from '../rules/withdrawals.js';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { eventsOfIncident } from './events.js';
-import { IncidentLog, incidentLimits } from './incident-log.js';
-import { describeIncident, findIncident } from './incident.js';
-import { pastFindings } from '../../past-findings.js';
-import { recordedIncidents } from '../../recorded-incidents.js';
-import { formatIncidents, parseIncidents } from './stored-incidents.js';
-import { problemLimits } from './problem.js';
-import { ProblemTracker } from './tracker.js';
+import { hashOfId } from '../rules/withdrawals.ts';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { eventsOfIncident } from './events.ts';
+import { IncidentLog, incidentLimits } from './incident-log.ts';
+import { describeIncident, findIncident } from './incident.ts';
+import { pastFindings } from '../../past-findings.ts';
+import { recordedIncidents } from '../../recorded-incidents.ts';
+import { formatIncidents, parseIncidents } from './stored-incidents.ts';
+import { problemLimits } from './problem.ts';
+import { ProblemTracker } from './tracker.ts';
 
 const epochMs = Date.UTC(2026, 11, 1);
 const msAt = (minute: number): number => epochMs + minute * 60_000;

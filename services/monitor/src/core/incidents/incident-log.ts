@@ -1,14 +1,14 @@
 /** The incident log, which keeps an entry for each problem that the tracker has seen fire. */
 import { factsOf, type Finding, incidentIdOf, type Lead, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { isAbsence, isHarm, isOutage, kindOf } from '../findings/finding-kinds.js';
+import { isAbsence, isHarm, isOutage, kindOf } from '../findings/finding-kinds.ts';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
-import { compareBadness, type LoggedIncident, withTextOf } from './incident.js';
-import { LiveIncidents } from './live-incidents.js';
-import { isDatedByReturn, type OwnAbsence } from './own-absence.js';
-import { type Problem, rootOf } from './problem.js';
-import { causeStartMsOf, stepLimits, stepOf, withStep } from './steps.js';
-import { KeptTitles } from './titles.js';
+import { compareBadness, type LoggedIncident, withTextOf } from './incident.ts';
+import { LiveIncidents } from './live-incidents.ts';
+import { isDatedByReturn, type OwnAbsence } from './own-absence.ts';
+import { type Problem, rootOf } from './problem.ts';
+import { causeStartMsOf, stepLimits, stepOf, withStep } from './steps.ts';
+import { KeptTitles } from './titles.ts';
 
 export const incidentLimits = {
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { compareBadness } from './incident.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { compareBadness } from './incident.ts';
 
 it('a fault is worse than the requested stop that repairs it, in either order', () => {
   const fault = findingOf('a', 'check-down:shop');

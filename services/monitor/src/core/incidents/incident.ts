@@ -16,8 +16,8 @@ import {
   type Lead,
   parseIncidentId,
 } from '@starling/contract';
-import { isAbsence, isLateness, kindOf } from '../findings/finding-kinds.js';
-import { withStatement, withText } from '../findings/finder.js';
+import { isAbsence, isLateness, kindOf } from '../findings/finding-kinds.ts';
+import { withStatement, withText } from '../findings/finder.ts';
 
 /** One entry in an incident's progression: the severity, text and values that its finding had from some moment on. */
 export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'statement' | 'evidence'> {

@@ -2,7 +2,7 @@
  * Knows which incidents may still change. An incident is final once none of its entries has been open for `settlingMs`. It
  * then keeps its title, members and times, and a finding that returns begins another incident.
  */
-import type { LoggedIncident } from './incident.js';
+import type { LoggedIncident } from './incident.ts';
 
 /** A finding can vanish for a moment while the records of several nodes arrive. Such a gap is no end. */
 const settlingMs = 15_000;

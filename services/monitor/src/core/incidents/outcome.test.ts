@@ -1,10 +1,10 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import { findingAbout } from '../causes/graph.fixture.js';
-import { withFaultsOfMostMachines } from '../causes/most-machines.js';
-import { verdictsIn } from './outcome.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { findingAbout } from '../causes/graph.fixture.ts';
+import { withFaultsOfMostMachines } from '../causes/most-machines.ts';
+import { verdictsIn } from './outcome.ts';
 
 it('a machine that recovers is resolved while most machines still have its fault', () => {
   const fullOn = (node: string) => findingAbout(`disk/${node}//`, 'filesystem-full');

@@ -9,15 +9,15 @@ import {
   zoneOf,
 } from '@starling/contract';
 import { isPresent } from '@starling/telemetry/members/find-node';
-import { kindOf, isAbsence } from '../findings/finding-kinds.js';
-import { type FinderView, finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
-import { adoptionsOf } from '../rules/programs/adoptions.js';
-import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
-import { isOfMostMachines } from '../causes/most-machines.js';
-import { parseSubject } from '../causes/subject.js';
-import { isOfRemovedCheck } from '../policy/removed-check.js';
-import type { Removal, Verdict } from './problem.js';
-import type { Ending } from '../findings/finding-kind.js';
+import { kindOf, isAbsence } from '../findings/finding-kinds.ts';
+import { type FinderView, finderViewOf, type NetworkSnapshot } from '../findings/finder.ts';
+import { adoptionsOf } from '../rules/programs/adoptions.ts';
+import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.ts';
+import { isOfMostMachines } from '../causes/most-machines.ts';
+import { parseSubject } from '../causes/subject.ts';
+import { isOfRemovedCheck } from '../policy/removed-check.ts';
+import type { Removal, Verdict } from './problem.ts';
+import type { Ending } from '../findings/finding-kind.ts';
 
 /** The result of one computation of the findings. */
 export interface Observation extends NetworkSnapshot {

@@ -3,10 +3,10 @@
  * as the incident of the killed unit does, their finding is a note from the end of that incident until the next event.
  */
 import type { Finding } from '@starling/contract';
-import { kindOf } from '../findings/finding-kinds.js';
-import { withQuietIf } from '../findings/quiet.js';
-import { measuredValueOf } from './incident.js';
-import type { Problem } from './problem.js';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { withQuietIf } from '../findings/quiet.ts';
+import { measuredValueOf } from './incident.ts';
+import type { Problem } from './problem.ts';
 
 export class PastEvents {
   /** The number of events that each problem had counted when it was last part of another incident. */

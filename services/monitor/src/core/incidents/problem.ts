@@ -1,7 +1,7 @@
 /** A problem is the life of one finding, from its first evidence to its end. Only the tracker changes a problem. */
 import type { Finding, IncidentInfo } from '@starling/contract';
-import type { WithdrawalReason } from '../rules/withdrawals.js';
-import type { Start } from './stopwatch.js';
+import type { WithdrawalReason } from '../rules/withdrawals.ts';
+import type { Start } from './stopwatch.ts';
 
 export const problemLimits = {
   /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */

@@ -3,8 +3,8 @@
  * when a database first hangs and later answers with errors. The steps then give each cause its own start.
  */
 import type { Finding } from '@starling/contract';
-import { isAbsence, kindOf } from '../findings/finding-kinds.js';
-import type { IncidentStep, LoggedIncident } from './incident.js';
+import { isAbsence, kindOf } from '../findings/finding-kinds.ts';
+import type { IncidentStep, LoggedIncident } from './incident.ts';
 
 export const stepLimits = {
   maxSteps: 12,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Stopwatch } from './stopwatch.js';
+import { Stopwatch } from './stopwatch.ts';
 
 const epochMs = Date.UTC(2027, 0, 1);
 const stepMs = 7_200_000;

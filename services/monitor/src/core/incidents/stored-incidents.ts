@@ -1,6 +1,6 @@
 /** The format of the files `incidents.json` and `incidents-recent.json`. */
 import { maxTimeMs } from '@starling/contract';
-import type { LoggedIncident } from './incident.js';
+import type { LoggedIncident } from './incident.ts';
 
 export function formatIncidents(incidents: readonly LoggedIncident[]): string {
   return `${JSON.stringify({ incidents })}\n`;

@@ -1,10 +1,10 @@
 import { type Finding, inState } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { IncidentLog } from './incident-log.js';
-import { describeIncident } from './incident.js';
-import { formatIncidents, parseIncidents } from './stored-incidents.js';
-import { ProblemTracker } from './tracker.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { IncidentLog } from './incident-log.ts';
+import { describeIncident } from './incident.ts';
+import { formatIncidents, parseIncidents } from './stored-incidents.ts';
+import { ProblemTracker } from './tracker.ts';
 
 const startMs = Date.UTC(2026, 11, 1);
 const since = new Date(startMs).toISOString();

@@ -3,8 +3,8 @@
  * after another, so "shop is down" would otherwise end as "app-1 is down".
  */
 import { describeIncidentTitle, type Finding } from '@starling/contract';
-import type { LoggedIncident } from './incident.js';
-import { type Problem, rootOf } from './problem.js';
+import type { LoggedIncident } from './incident.ts';
+import { type Problem, rootOf } from './problem.ts';
 
 /** The news of a message can reach a node this long before the votes on which the title of that message rests. */
 const voteLagMs = 5_000;

@@ -10,20 +10,20 @@
  */
 import { factsOf, type Finding, incidentIdOf, type NodeStatus, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { isAbsence, kindOf } from '../findings/finding-kinds.js';
-import { allExceptions, type ExceptionSwitch, holds } from '../findings/exceptions.js';
-import { isOfMostMachines } from '../causes/most-machines.js';
-import { parseSubject } from '../causes/subject.js';
+import { isAbsence, kindOf } from '../findings/finding-kinds.ts';
+import { allExceptions, type ExceptionSwitch, holds } from '../findings/exceptions.ts';
+import { isOfMostMachines } from '../causes/most-machines.ts';
+import { parseSubject } from '../causes/subject.ts';
 import {
   isMuted,
   latenessExplainsNothing,
   muteOutlastsReboot,
   pausedVictimStaysQuiet,
   silenceOutlastsCause,
-} from './exceptions.js';
-import { compareBadness } from './incident.js';
-import { isPortFault, type Observation, verdictsIn, workloadOf } from './outcome.js';
-import { PastEvents } from './past-events.js';
+} from './exceptions.ts';
+import { compareBadness } from './incident.ts';
+import { isPortFault, type Observation, verdictsIn, workloadOf } from './outcome.ts';
+import { PastEvents } from './past-events.ts';
 import {
   type Problem,
   problemLimits,
@@ -32,10 +32,10 @@ import {
   type SavedProblem,
   type Tracked,
   type Verdict,
-} from './problem.js';
-import { Stopwatch } from './stopwatch.js';
-import { withQuietIf } from '../findings/quiet.js';
-import { VictimLinks } from './victim-links.js';
+} from './problem.ts';
+import { Stopwatch } from './stopwatch.ts';
+import { withQuietIf } from '../findings/quiet.ts';
+import { VictimLinks } from './victim-links.ts';
 
 /** Clocks and probers date the same start a little differently after a restart. */
 const startToleranceMs = 30_000;

@@ -4,11 +4,11 @@
  */
 import { factsOf, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { type ExceptionSwitch, findException, holds } from '../findings/exceptions.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import { idExceptions, refutedLinkEndsAtOnce, restartContinuesIncident } from './exceptions.js';
-import { isRelocated } from './outcome.js';
-import { type Problem, problemLimits, rootOf, type Tracked } from './problem.js';
+import { type ExceptionSwitch, findException, holds } from '../findings/exceptions.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import { idExceptions, refutedLinkEndsAtOnce, restartContinuesIncident } from './exceptions.ts';
+import { isRelocated } from './outcome.ts';
+import { type Problem, problemLimits, rootOf, type Tracked } from './problem.ts';
 
 export class VictimLinks {
   readonly #open: ReadonlyMap<string, Tracked>;

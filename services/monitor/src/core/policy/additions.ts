@@ -3,9 +3,9 @@
  * file has had since (PROTOCOL 4.21). `starling apply` keeps the additions, because the author of a file may never have seen them.
  */
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import { readTrailer } from './ancestry.js';
-import type { Item } from './editing.js';
-import type { Policy } from './policy.js';
+import { readTrailer } from './ancestry.ts';
+import type { Item } from './editing.ts';
+import type { Policy } from './policy.ts';
 
 /** A command signs with the time as its version. Only the web UI has ever edited a policy with a lower version. */
 const minVersionOfCommand = 1e9;

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { fittingEntries, type ReplicatedEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { hasCrossed, packSuccessor } from './ancestry.js';
-import { describeLostItems } from './lost-items.js';
-import { currentLosses, lostEditsOf } from './losses.js';
-import { packPolicy, unpackPolicy } from './packing.js';
-import { maxPackedPolicyBytes, policyEntryKey, policyKind } from './record.js';
+import { hasCrossed, packSuccessor } from './ancestry.ts';
+import { describeLostItems } from './lost-items.ts';
+import { currentLosses, lostEditsOf } from './losses.ts';
+import { packPolicy, unpackPolicy } from './packing.ts';
+import { maxPackedPolicyBytes, policyEntryKey, policyKind } from './record.ts';
 
 const entryOf = (value: Uint8Array, version: number): ReplicatedEntry => ({
   key: policyEntryKey,

@@ -4,8 +4,8 @@
  */
 import { brotliDecompressSync } from 'node:zlib';
 import { fromHex, Reader, type ReplicatedEntry, toHex, Writer } from '@starling/gossip/format';
-import { maxPolicyBytes, packPolicy, policyVersionOf, unpackPolicy } from './packing.js';
-import { maxPackedPolicyBytes } from './record.js';
+import { maxPolicyBytes, packPolicy, policyVersionOf, unpackPolicy } from './packing.ts';
+import { maxPackedPolicyBytes } from './record.ts';
 
 interface Ancestor {
   /** The version of the ancestor's entry. */

@@ -1,14 +1,14 @@
 /** Parses and validates the definition of a service check in the policy file. */
 import { createHash } from 'node:crypto';
 import { formatDuration, readDuration } from '@starling/runtime';
-import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf } from './document.js';
-import { readHeaders } from './check-headers.js';
-import { type DeclaredNeed, readNeeds } from './needs.js';
-import { type NodeSelector, readSelector } from './selector.js';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { checkTypes } from '../../platform/probes/check-types.js';
-import { type CheckTarget, parseTarget, urlExamples } from '../../platform/probes/target.js';
-import type { QualityLimits } from '../verdicts/attempts.js';
+import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf } from './document.ts';
+import { readHeaders } from './check-headers.ts';
+import { type DeclaredNeed, readNeeds } from './needs.ts';
+import { type NodeSelector, readSelector } from './selector.ts';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { checkTypes } from '../../platform/probes/check-types.ts';
+import { type CheckTarget, parseTarget, urlExamples } from '../../platform/probes/target.ts';
+import type { QualityLimits } from '../verdicts/attempts.ts';
 
 export interface ServiceCheck {
   readonly name: string;

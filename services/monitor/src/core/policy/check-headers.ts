@@ -1,5 +1,5 @@
 /** Reads the request headers of a check, from the policy or from a node's file of secrets. */
-import { type DocumentNode, fieldsOf, InvalidValue, textOf } from './document.js';
+import { type DocumentNode, fieldsOf, InvalidValue, textOf } from './document.ts';
 
 const maxHeaders = 16;
 const maxValueLength = 4_096;

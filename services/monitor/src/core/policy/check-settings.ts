@@ -1,5 +1,5 @@
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
-import { probeSettings } from '../../platform/probes/settings.js';
+import { probeSettings } from '../../platform/probes/settings.ts';
 
 /** The settings that decide which checks a node runs. Other nodes learn their values, and so know who probes. */
 export const checkSettings = {

@@ -3,7 +3,7 @@
  * line.
  */
 import { suggestName } from '@starling/runtime';
-import { failureAtLine, lineFinderOf, type Parsed, parseJsonTree, type SourceNode } from '../rules/rules-file.js';
+import { failureAtLine, lineFinderOf, type Parsed, parseJsonTree, type SourceNode } from '../rules/rules-file.ts';
 
 export type DocumentNode = SourceNode & {
   /** True for a YAML text that is followed by `#` and a word, as in `Order #1`. YAML takes the `#` for a comment. */

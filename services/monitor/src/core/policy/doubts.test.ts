@@ -1,9 +1,9 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf } from '../findings/finder.js';
-import { findDoubts } from './doubts.js';
-import { DoubtWatcher } from './findings.js';
-import { validPolicy } from './policy.fixture.js';
+import { finderViewOf } from '../findings/finder.ts';
+import { findDoubts } from './doubts.ts';
+import { DoubtWatcher } from './findings.ts';
+import { validPolicy } from './policy.fixture.ts';
 
 const nodes = [{ id: 'a', name: 'db-1', labels: { env: 'prod' } }] as unknown as NodeStatus[];
 const network = { nodes, receivers: ['chat', 'pager'], rules: ['queue-long'] };

@@ -5,13 +5,13 @@
 import { isIP } from 'node:net';
 import type { NodeStatus } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
-import { findingKinds } from '../findings/finding-kinds.js';
-import { maxReceivers } from '../../records/notification-records.js';
-import type { ServiceCheck } from './check-definition.js';
-import { selectsOwners } from './owner-selector.js';
-import type { Policy } from './policy.js';
-import { isCatchAll, type Route } from './sections/routes.js';
-import { describeSelector, isSelected, type NodeSelector } from './selector.js';
+import { findingKinds } from '../findings/finding-kinds.ts';
+import { maxReceivers } from '../../records/notification-records.ts';
+import type { ServiceCheck } from './check-definition.ts';
+import { selectsOwners } from './owner-selector.ts';
+import type { Policy } from './policy.ts';
+import { isCatchAll, type Route } from './sections/routes.ts';
+import { describeSelector, isSelected, type NodeSelector } from './selector.ts';
 
 export interface Doubt {
   readonly text: string;

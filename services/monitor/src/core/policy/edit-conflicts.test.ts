@@ -1,8 +1,8 @@
 import type { PolicyEdit, RuleSetting } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { conflictOf } from './edit-conflicts.js';
-import { validPolicy } from './policy.fixture.js';
-import { ruleSettingsOf } from './rule-settings.js';
+import { conflictOf } from './edit-conflicts.ts';
+import { validPolicy } from './policy.fixture.ts';
+import { ruleSettingsOf } from './rule-settings.ts';
 
 const name = 'filesystem-full';
 const seen = ruleSettingsOf([]).find((rule) => rule.name === name) as RuleSetting;

@@ -1,7 +1,7 @@
 /** Compares the entry that the author of an edit saw with the present entry. Edits of different fields do not conflict. */
 import { describeMute, type PolicyEdit, printable, type RuleFields, type RuleSetting } from '@starling/contract';
-import type { Policy } from './policy.js';
-import { ruleSettingsOf } from './rule-settings.js';
+import type { Policy } from './policy.ts';
+import { ruleSettingsOf } from './rule-settings.ts';
 
 type Field = keyof RuleSetting;
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { addCheck, removeCheck, removeRule, setRule } from './editing.js';
-import { validPolicy } from './policy.fixture.js';
-import { referencesIn } from './references.js';
-import { ruleSettingsOf } from './rule-settings.js';
+import { addCheck, removeCheck, removeRule, setRule } from './editing.ts';
+import { validPolicy } from './policy.fixture.ts';
+import { referencesIn } from './references.ts';
+import { ruleSettingsOf } from './rule-settings.ts';
 
 const url = 'https://shop.example';
 const textOf = (result: Awaited<ReturnType<typeof addCheck>>) => (result.ok ? result.value.text : result.reason);

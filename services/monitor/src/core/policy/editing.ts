@@ -12,14 +12,14 @@ import {
 import type { Result } from '@starling/gossip/format';
 import { suggestName } from '@starling/runtime';
 import { getNodeValue } from 'jsonc-parser';
-import { findingKinds } from '../findings/finding-kinds.js';
-import { rangeOf } from '../rules/rule-doubts.js';
-import { defaultRules, type Rule } from '../rules/rules.js';
-import { type DocumentNode, fieldsOf, itemsOf, parseDocument, textOf } from './document.js';
-import { describeLostItems } from './lost-items.js';
-import { type DeclaredNeed, readNeeds } from './needs.js';
-import { type Policy, readPolicy } from './policy.js';
-import { ruleSettingsOf } from './rule-settings.js';
+import { findingKinds } from '../findings/finding-kinds.ts';
+import { rangeOf } from '../rules/rule-doubts.ts';
+import { defaultRules, type Rule } from '../rules/rules.ts';
+import { type DocumentNode, fieldsOf, itemsOf, parseDocument, textOf } from './document.ts';
+import { describeLostItems } from './lost-items.ts';
+import { type DeclaredNeed, readNeeds } from './needs.ts';
+import { type Policy, readPolicy } from './policy.ts';
+import { ruleSettingsOf } from './rule-settings.ts';
 import {
   appendProperty,
   endOf,
@@ -31,7 +31,7 @@ import {
   removeProperty,
   replaceValue,
   splice,
-} from './text-edits.js';
+} from './text-edits.ts';
 
 export type CheckFields = Readonly<Record<string, string>> & { readonly url: string };
 

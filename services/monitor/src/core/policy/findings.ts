@@ -1,13 +1,13 @@
 /** Reports the errors and the doubts of the network-wide policy. */
 import { inState, listOf, unableTo } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../findings/finder.js';
-import { receiversKind } from '../../records/notification-records.js';
-import { SustainedSet } from '../../platform/sustained.js';
-import { rulesKind } from '../rules/rules-record.js';
-import { type Doubt, findDoubts } from './doubts.js';
-import type { Policy } from './policy.js';
-import { policyStatusKind } from './record.js';
-import { quietIf } from '../findings/quiet.js';
+import type { FinderView, FindingDraft } from '../findings/finder.ts';
+import { receiversKind } from '../../records/notification-records.ts';
+import { SustainedSet } from '../../platform/sustained.ts';
+import { rulesKind } from '../rules/rules-record.ts';
+import { type Doubt, findDoubts } from './doubts.ts';
+import type { Policy } from './policy.ts';
+import { policyStatusKind } from './record.ts';
+import { quietIf } from '../findings/quiet.ts';
 
 /** A node that has just started does not know all nodes and receivers yet, and labels may arrive after a policy. */
 const doubtDelayMs = 45_000;

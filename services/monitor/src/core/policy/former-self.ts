@@ -6,12 +6,12 @@
  * name. A reinstalled host has stored nothing, and reads the labels and rules of its predecessor from that node's records.
  */
 import { listOf, qualifiedNameOf } from '@starling/contract';
-import type { FeatureContext } from '../feature/feature.js';
-import { rulesKind } from '../rules/rules-record.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import { rulesKind } from '../rules/rules-record.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { Policy } from './policy.js';
-import { type Loss, policyStatusKind } from './record.js';
-import { isSelected } from './selector.js';
+import type { Policy } from './policy.ts';
+import { type Loss, policyStatusKind } from './record.ts';
+import { isSelected } from './selector.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

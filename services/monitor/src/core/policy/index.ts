@@ -1,13 +1,13 @@
 /** What the command line needs to validate, sign and print a policy. */
-export { additionsAfterEdit, additionsIn, includesItem, itemsOfPolicy, packAdditions } from './additions.js';
-export { packSuccessor } from './ancestry.js';
-export { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.js';
-export { hasContent, type Policy, readPolicy } from './policy.js';
-export { maxPackedPolicyBytes, policyEntryKey, policyKind, type PolicyStatus } from './record.js';
-export { zoneRulesDigestOf } from '../../platform/time-zones.js';
-export { policySchema } from './schema.js';
-export { addCheck, addMute, copyItem, type Item, removeCheck, removeMute, removeRule, setRule } from './editing.js';
-export { findDoubts } from './doubts.js';
-export { ruleSettingsOf } from './rule-settings.js';
-export { conflictOf } from './edit-conflicts.js';
-export { referencesIn } from './references.js';
+export { additionsAfterEdit, additionsIn, includesItem, itemsOfPolicy, packAdditions } from './additions.ts';
+export { packSuccessor } from './ancestry.ts';
+export { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.ts';
+export { hasContent, type Policy, readPolicy } from './policy.ts';
+export { maxPackedPolicyBytes, policyEntryKey, policyKind, type PolicyStatus } from './record.ts';
+export { zoneRulesDigestOf } from '../../platform/time-zones.ts';
+export { policySchema } from './schema.ts';
+export { addCheck, addMute, copyItem, type Item, removeCheck, removeMute, removeRule, setRule } from './editing.ts';
+export { findDoubts } from './doubts.ts';
+export { ruleSettingsOf } from './rule-settings.ts';
+export { conflictOf } from './edit-conflicts.ts';
+export { referencesIn } from './references.ts';

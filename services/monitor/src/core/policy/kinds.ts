@@ -1,4 +1,4 @@
-import type { FindingKinds } from '../findings/finding-kind.js';
+import type { FindingKinds } from '../findings/finding-kind.ts';
 
 export const policyKinds: FindingKinds = {
   'policy-invalid': {

@@ -1,7 +1,7 @@
 /** Stores the last valid content of `STARLING_POLICY`, so that a restart with a broken file keeps the rules and checks. */
 import { type StateDeclaration, stored } from '@starling/runtime';
-import type { FeatureContext } from '../feature/feature.js';
-import { type Policy, readPolicy } from './policy.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import { type Policy, readPolicy } from './policy.ts';
 
 export const lastGoodPolicyFile: StateDeclaration<{ readonly text: string }> = {
   name: 'policy-file.json',

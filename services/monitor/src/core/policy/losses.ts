@@ -8,10 +8,10 @@ import { happened, inState, listOf } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { KeptEntry } from '@starling/network/replicated';
 import type { Lapse } from '@starling/telemetry/feature/needs';
-import type { FinderView, FindingDraft } from '../findings/finder.js';
-import { describeLostItems } from './lost-items.js';
-import { policyVersionOf, unpackPolicy } from './packing.js';
-import { type Loss, policyKind, policyStatusKind } from './record.js';
+import type { FinderView, FindingDraft } from '../findings/finder.ts';
+import { describeLostItems } from './lost-items.ts';
+import { policyVersionOf, unpackPolicy } from './packing.ts';
+import { type Loss, policyKind, policyStatusKind } from './record.ts';
 
 /** A restored node gets the newer entries within this time, and an operator may be about to sign them again. */
 const lapseDelayMs = 120_000;

@@ -1,7 +1,7 @@
 /** Names the items in which a lost policy differs from the policy in force. */
 import { isDeepStrictEqual } from 'node:util';
 import { listOf } from '@starling/contract';
-import { type DocumentNode, fieldsOf, InvalidValue, parseDocument } from './document.js';
+import { type DocumentNode, fieldsOf, InvalidValue, parseDocument } from './document.ts';
 
 /**
  * Returns words such as `lacks checks.shop`, or null if the two policies have the same items.

@@ -1,7 +1,7 @@
 /** The field `needs` of a check or a job, which declares an edge of the graph of what needs what. */
 import { suggestName } from '@starling/runtime';
-import { type DocumentNode, InvalidValue, itemsOf, textOf } from './document.js';
-import { oneOrList, scalar } from './schema-parts.js';
+import { type DocumentNode, InvalidValue, itemsOf, textOf } from './document.ts';
+import { oneOrList, scalar } from './schema-parts.ts';
 
 export type DeclaredNeed =
   | { readonly type: 'check' | 'job' | 'machine'; readonly name: string }

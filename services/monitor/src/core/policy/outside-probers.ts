@@ -1,10 +1,10 @@
 /** Chooses the nodes that request the public names of a cluster's sites, among the nodes whose owner has consented. */
 import type { NodeId } from '@starling/gossip/format';
 import { derived } from '@starling/telemetry/records/derived';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import type { FinderView } from '../findings/finder.js';
-import { policyStatusKind } from './record.js';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import type { FinderView } from '../findings/finder.ts';
+import { policyStatusKind } from './record.ts';
 
 type View = Pick<FinderView, 'nodes' | 'record'>;
 

@@ -4,12 +4,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Result } from '@starling/gossip/format';
-import type { FeatureContext } from '../feature/feature.js';
-import { zoneRulesDigestOf } from '../../platform/time-zones.js';
-import type { LastGoodFile } from './last-good-file.js';
-import { policyVersionOf } from './packing.js';
-import { applyPolicy, hasContent, type Policy, type PolicyInForce, policySections, readPolicy } from './policy.js';
-import { type Loss, type PolicyStatus, policyStatusKind } from './record.js';
+import type { FeatureContext } from '../feature/feature.ts';
+import { zoneRulesDigestOf } from '../../platform/time-zones.ts';
+import type { LastGoodFile } from './last-good-file.ts';
+import { policyVersionOf } from './packing.ts';
+import { applyPolicy, hasContent, type Policy, type PolicyInForce, policySections, readPolicy } from './policy.ts';
+import { type Loss, type PolicyStatus, policyStatusKind } from './record.ts';
 
 type Source = PolicyInForce['source'];
 type Abilities = Pick<PolicyStatus, 'watchesFile' | 'runsChecks' | 'requestsPublicSites'>;

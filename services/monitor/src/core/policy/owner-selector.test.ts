@@ -1,9 +1,9 @@
 import type { Owner } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findDoubts } from './doubts.js';
-import { isOwnerSelected, labelKeysOf, ownerSelectorOf } from './owner-selector.js';
-import { readPolicy } from './policy.js';
-import { isSelected, type NodeSelector } from './selector.js';
+import { findDoubts } from './doubts.ts';
+import { isOwnerSelected, labelKeysOf, ownerSelectorOf } from './owner-selector.ts';
+import { readPolicy } from './policy.ts';
+import { isSelected, type NodeSelector } from './selector.ts';
 
 const owner: Owner = { namespace: 'shop-eu', workload: 'web', labels: { 'example.org/team': 'pay' } };
 const machine = { name: 'node-1', labels: { zone: 'a', machine: 'node-1' } };

@@ -3,8 +3,8 @@
  * of their namespace or workload. These keys stand among the labels of machines.
  */
 import type { Owner } from '@starling/contract';
-import { type DocumentNode, fieldsOf, InvalidValue } from './document.js';
-import { isSelected, type NodeSelector } from './selector.js';
+import { type DocumentNode, fieldsOf, InvalidValue } from './document.ts';
+import { isSelected, type NodeSelector } from './selector.ts';
 
 const labelPrefix = 'labels.';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { needsOfPolicy } from './policy.fixture.js';
+import { needsOfPolicy } from './policy.fixture.ts';
 
 it("the fixture of the guide gives a feature the policy's checks, its own thresholds and the default rules", async () => {
   const { policy, rule } = await needsOfPolicy({ checks: { shop: 'http://host-1/' }, rules: { 'cpu-busy': false } });

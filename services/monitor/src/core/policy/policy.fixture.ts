@@ -1,5 +1,5 @@
-import type { Needs } from '../feature/needs.js';
-import { applyPolicy, type Policy, readPolicy } from './policy.js';
+import type { Needs } from '../feature/needs.ts';
+import { applyPolicy, type Policy, readPolicy } from './policy.ts';
 
 /** Parses a policy for a test, and throws if it is invalid. The policy may be given as text or as an object. */
 export async function validPolicy(content: string | object): Promise<Policy> {

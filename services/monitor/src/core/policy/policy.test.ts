@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { maxChecks } from './limits.js';
-import { readRules } from '../rules/rules-file.js';
-import { defaultRules } from '../rules/rules.js';
-import { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.js';
-import { validPolicy } from './policy.fixture.js';
-import { type Policy, readPolicy, ruleSetFor } from './policy.js';
-import { maxPackedPolicyBytes } from './record.js';
+import { maxChecks } from './limits.ts';
+import { readRules } from '../rules/rules-file.ts';
+import { defaultRules } from '../rules/rules.ts';
+import { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.ts';
+import { validPolicy } from './policy.fixture.ts';
+import { type Policy, readPolicy, ruleSetFor } from './policy.ts';
+import { maxPackedPolicyBytes } from './record.ts';
 
 const json = `// The shop.
 {

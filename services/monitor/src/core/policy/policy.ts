@@ -6,21 +6,21 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import { firstErrors, formatSize, suggestName } from '@starling/runtime';
-import { defaultRuleSet, lineFinderOf, type RuleSet, RuleSetEditor } from '../rules/rules-file.js';
-import { type DocumentNode, findTexts, InvalidValue, parseDocument } from './document.js';
-import { doubtsAboutNeeds } from './needs.js';
-import { maxPolicyBytes, policyVersionOf } from './packing.js';
-import type { PolicySource } from './record.js';
-import { PolicyReport } from './section.js';
-import { checksSection } from './sections/checks.js';
-import { historySection } from './sections/history.js';
-import { jobsSection } from './sections/jobs.js';
-import { missingSection } from './sections/missing.js';
-import { mutesSection } from './sections/mutes.js';
-import { routesSection } from './sections/routes.js';
-import { rulesSection } from './sections/rules.js';
-import { windowsSection } from './sections/windows.js';
-import { isSelected } from './selector.js';
+import { defaultRuleSet, lineFinderOf, type RuleSet, RuleSetEditor } from '../rules/rules-file.ts';
+import { type DocumentNode, findTexts, InvalidValue, parseDocument } from './document.ts';
+import { doubtsAboutNeeds } from './needs.ts';
+import { maxPolicyBytes, policyVersionOf } from './packing.ts';
+import type { PolicySource } from './record.ts';
+import { PolicyReport } from './section.ts';
+import { checksSection } from './sections/checks.ts';
+import { historySection } from './sections/history.ts';
+import { jobsSection } from './sections/jobs.ts';
+import { missingSection } from './sections/missing.ts';
+import { mutesSection } from './sections/mutes.ts';
+import { routesSection } from './sections/routes.ts';
+import { rulesSection } from './sections/rules.ts';
+import { windowsSection } from './sections/windows.ts';
+import { isSelected } from './selector.ts';
 
 /** To add a section, write its file in `sections/` and list it here. It then becomes a field of `Policy`. */
 export const policySections = {

@@ -1,7 +1,7 @@
 /** Finds the entries of a policy that name one of its checks or rules, so that a removal can warn about these entries. */
 import type { PolicyResponse } from '@starling/contract';
-import { findingKinds } from '../findings/finding-kinds.js';
-import type { Policy } from './policy.js';
+import { findingKinds } from '../findings/finding-kinds.ts';
+import type { Policy } from './policy.ts';
 
 type Reference = NonNullable<PolicyResponse['references']>[number];
 

@@ -1,10 +1,10 @@
 import { inState } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { type FindingDraft, completeFinding } from '../findings/finder.js';
-import { IncidentLog } from '../incidents/incident-log.js';
-import { ProblemTracker } from '../incidents/tracker.js';
-import { sentenceOf } from '../../alerting/notifications/message.js';
-import { SenderNetwork } from '../../alerting/notifications/notifier.fixture.js';
+import { type FindingDraft, completeFinding } from '../findings/finder.ts';
+import { IncidentLog } from '../incidents/incident-log.ts';
+import { ProblemTracker } from '../incidents/tracker.ts';
+import { sentenceOf } from '../../alerting/notifications/message.ts';
+import { SenderNetwork } from '../../alerting/notifications/notifier.fixture.ts';
 
 const findingOf = (changes: Partial<FindingDraft> = {}) =>
   completeFinding(

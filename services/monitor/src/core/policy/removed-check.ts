@@ -1,5 +1,5 @@
 import { factsOf, type Finding } from '@starling/contract';
-import { kindOf } from '../findings/finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.ts';
 
 interface CheckNames {
   readonly checks: readonly { readonly name: string }[];

@@ -1,9 +1,9 @@
 /** Lists the rules whose thresholds the settings page shows. */
 import { groupBy, type RuleSetting } from '@starling/contract';
-import { readRule } from '../rules/rules-file.js';
-import { defaultRules, faultMetrics, type Rule } from '../rules/rules.js';
-import type { RuleChange } from './sections/rules.js';
-import { describeSelector } from './selector.js';
+import { readRule } from '../rules/rules-file.ts';
+import { defaultRules, faultMetrics, type Rule } from '../rules/rules.ts';
+import type { RuleChange } from './sections/rules.ts';
+import { describeSelector } from './selector.ts';
 
 export function ruleSettingsOf(changes: readonly RuleChange[]): RuleSetting[] {
   const byName = groupBy(changes, ({ name }) => name);

@@ -2,8 +2,8 @@
  * The JSON Schema of a policy file, for editors. Validation itself is done by policy.ts, and a test keeps the two in
  * line.
  */
-import { policySections } from './policy.js';
-import { ruleDefinitions } from './sections/rules.js';
+import { policySections } from './policy.ts';
+import { ruleDefinitions } from './sections/rules.ts';
 
 export function policySchema(): object {
   const sections = Object.entries(policySections).map(([name, { schema }]) => [name, schema] as const);

@@ -1,6 +1,6 @@
 /** The interface of one top-level section of the policy. The table in policy.ts lists all sections. */
-import type { LineAt } from '../rules/rules-file.js';
-import { type DocumentNode, InvalidValue } from './document.js';
+import type { LineAt } from '../rules/rules-file.ts';
+import { type DocumentNode, InvalidValue } from './document.ts';
 
 export interface PolicySection<Value> {
   /** The value of a section that is absent or invalid. */

@@ -1,8 +1,8 @@
 /** The field `on` of a rule or a check, which selects nodes by their labels. */
 import { type NodeStatus, withPlainZoneLabel } from '@starling/contract';
-import type { AttributeFilter } from '../rules/rules.js';
-import { fits } from '../rules/selection.js';
-import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
+import type { AttributeFilter } from '../rules/rules.ts';
+import { fits } from '../rules/selection.ts';
+import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.ts';
 
 /**
  * Selects nodes by label. A node must match one of the patterns for each listed label. An empty selector selects all

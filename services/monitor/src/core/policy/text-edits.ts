@@ -1,6 +1,6 @@
 /** Changes single properties in a text of YAML or JSON, and keeps all other characters. */
-import { parseJsonTree } from '../rules/rules-file.js';
-import type { DocumentNode } from './document.js';
+import { parseJsonTree } from '../rules/rules-file.ts';
+import type { DocumentNode } from './document.ts';
 
 /** Returns the same text if the object lacks the property. */
 export function removeProperty(text: string, object: DocumentNode, name: string): string {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { certificateReading, expiryFactsOf, gatewayCertificateReading, readValidity } from './certificates.js';
-import { conditionsFeature } from './node.js';
+import { certificateReading, expiryFactsOf, gatewayCertificateReading, readValidity } from './certificates.ts';
+import { conditionsFeature } from './node.ts';
 import { conditionsKind } from '@starling/telemetry/records/conditions';
-import type { RunningFeature } from '../feature/feature.js';
-import { contextOf } from '../feature/context.fixture.js';
-import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.js';
+import type { RunningFeature } from '../feature/feature.ts';
+import { contextOf } from '../feature/context.fixture.ts';
+import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.ts';
 
 const dayMs = 86_400_000;
 const notAfterMs = Date.UTC(2036, 11, 23, 14, 30);

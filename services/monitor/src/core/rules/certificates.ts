@@ -13,7 +13,7 @@ import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
 import { type Authority, renewalLeadMsOf } from '@starling/runtime/certificates';
 import type { OwnNode, Reading } from '@starling/telemetry/feature/feature';
-import type { FileContent } from '../feature/watch-file.js';
+import type { FileContent } from '../feature/watch-file.ts';
 import type { Explanation } from '@starling/telemetry/records/conditions';
 
 type OwnCertificate = ReturnType<OwnNode['certificate']>;

@@ -2,14 +2,14 @@
  * Evaluates the threshold rules against this machine's metrics. A rule that fires for a series is called a condition.
  */
 import type { MetricDefinition, Now } from '@starling/gossip';
-import { isExplanationOf } from '../../records/earlier-texts.js';
+import { isExplanationOf } from '../../records/earlier-texts.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { LabelIndex } from './label-index.js';
-import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.js';
+import { LabelIndex } from './label-index.ts';
+import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.ts';
 import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records/conditions';
-import { faultMetrics, type Rule, type Rules } from './rules.js';
-import { type SavedSeries, WatchedRule } from './watched-rule.js';
-import type { Withdrawal, WithdrawalReason } from './withdrawals.js';
+import { faultMetrics, type Rule, type Rules } from './rules.ts';
+import { type SavedSeries, WatchedRule } from './watched-rule.ts';
+import type { Withdrawal, WithdrawalReason } from './withdrawals.ts';
 
 export interface ConditionChanges {
   /** True if no alert has fired, resolved or changed its severity, and only texts or start times were updated. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
-import { conditionFindings } from './findings.js';
+import { finderViewOf, type NetworkSnapshot } from '../findings/finder.ts';
+import { conditionFindings } from './findings.ts';
 
 it('a condition is a non-alerting finding only if the table of causes says so', () => {
   const time = '2026-01-01T00:00:00.000Z';

@@ -1,13 +1,13 @@
 /** Converts the conditions that each node publishes about its own machine to findings. */
 import { type NodeStatus, printable, type Statement, withRemark } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { factsInCondition } from '../../records/earlier-texts.js';
-import { kindOf } from '../findings/finding-kinds.js';
-import type { FinderView, FindingDraft } from '../findings/finder.js';
-import { type ConditionFacts, conditionFactsKind, namedFactsOf } from './facts.js';
-import { ruleOf } from './overflow.js';
+import { factsInCondition } from '../../records/earlier-texts.ts';
+import { kindOf } from '../findings/finding-kinds.ts';
+import type { FinderView, FindingDraft } from '../findings/finder.ts';
+import { type ConditionFacts, conditionFactsKind, namedFactsOf } from './facts.ts';
+import { ruleOf } from './overflow.ts';
 import type { NamedFacts } from '@starling/telemetry/records/conditions';
-import { quietOf } from '../findings/quiet.js';
+import { quietOf } from '../findings/quiet.ts';
 
 /** The published conditions of one member. */
 export interface ConditionSource {

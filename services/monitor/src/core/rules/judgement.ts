@@ -2,15 +2,15 @@
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now, reservedName } from '@starling/gossip';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
-import { kindOf } from '../findings/finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { Total } from '@starling/telemetry/measuring/increase';
-import { Latch } from './latch.js';
+import { Latch } from './latch.ts';
 import type { Condition, NamedFacts } from '@starling/telemetry/records/conditions';
-import { withoutReplicaNumber } from './replica-readings.js';
-import type { Measure, Rule } from './rules.js';
-import { attributeOf } from './selection.js';
-import { TimeWindow } from './time-window.js';
+import { withoutReplicaNumber } from './replica-readings.ts';
+import type { Measure, Rule } from './rules.ts';
+import { attributeOf } from './selection.ts';
+import { TimeWindow } from './time-window.ts';
 
 type ReadingDetails = Pick<Reading, 'reason' | 'facts' | 'isTimeout'>;
 

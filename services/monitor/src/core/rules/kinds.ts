@@ -3,7 +3,7 @@
  * certificate.
  */
 import { inState, unableTo } from '@starling/contract';
-import type { FindingKinds } from '../findings/finding-kind.js';
+import type { FindingKinds } from '../findings/finding-kind.ts';
 
 export const conditionKinds: FindingKinds = {
   'source-failed': {

@@ -1,12 +1,12 @@
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { gauge } from '@starling/telemetry/series/series';
 import { expect, it } from 'vitest';
-import { ConditionMonitor } from './condition-monitor.js';
-import { LabelIndex } from './label-index.js';
-import { summarizeRules } from './rule-report.js';
-import type { Rules } from './rules.js';
-import { fits } from './selection.js';
-import { findSeriesDoubts } from './series-doubts.js';
+import { ConditionMonitor } from './condition-monitor.ts';
+import { LabelIndex } from './label-index.ts';
+import { summarizeRules } from './rule-report.ts';
+import type { Rules } from './rules.ts';
+import { fits } from './selection.ts';
+import { findSeriesDoubts } from './series-doubts.ts';
 
 it('the candidates of a filter include every series that fits it, in their order', () => {
   const labelSets: Record<string, string>[] = [

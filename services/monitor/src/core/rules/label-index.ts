@@ -2,8 +2,8 @@
 import { groupBy, replicaLabel, withoutTag } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { selectingValuesOf } from '@starling/telemetry/series/series';
-import type { AttributeFilter } from './rules.js';
-import { attributeOf } from './selection.js';
+import type { AttributeFilter } from './rules.ts';
+import { attributeOf } from './selection.ts';
 
 /** The positions of the readings by the values of one label. */
 interface Postings {

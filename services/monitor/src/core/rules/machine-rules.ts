@@ -1,7 +1,7 @@
 /** The default rules about disks, memory, CPUs and hardware, each with its meaning and advice. */
 import { happened, inState, timeless, unableTo } from '@starling/contract';
-import type { FindingKinds, RuleFacts } from '../findings/finding-kind.js';
-import { quietIf } from '../findings/quiet.js';
+import type { FindingKinds, RuleFacts } from '../findings/finding-kind.ts';
+import { quietIf } from '../findings/quiet.ts';
 
 const minute = 60;
 const hour = 60 * minute;

@@ -1,7 +1,7 @@
 /** Answers the questions that hundreds of rules ask about one measurement, and computes each answer once. */
 import { groupBy } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import { attributeOf } from './selection.js';
+import { attributeOf } from './selection.ts';
 
 export class MetricCatalog {
   static readonly #known = new WeakMap<readonly MetricDefinition[], MetricCatalog>();

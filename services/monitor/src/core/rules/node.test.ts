@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { contextOf } from '../feature/context.fixture.js';
-import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.js';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { conditionsFeature } from './node.js';
+import { contextOf } from '../feature/context.fixture.ts';
+import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.ts';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { conditionsFeature } from './node.ts';
 import { conditionsKind } from '@starling/telemetry/records/conditions';
 
 const queueRule = (above: number): string => JSON.stringify({ queue: { metric: 'queue', above, text: 'It is long' } });

@@ -15,13 +15,13 @@ import { isProgram, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
-import type { FeatureContext, Provider } from '../feature/feature.js';
+import type { FeatureContext, Provider } from '../feature/feature.ts';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../feature/needs.js';
+import type { Needs } from '../feature/needs.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
 import type { SeriesReading, StoredSeries } from '@starling/telemetry/series/series';
 import type { State } from '@starling/telemetry/feature/state';
-import { watchFile } from '../feature/watch-file.js';
+import { watchFile } from '../feature/watch-file.ts';
 import {
   certificateMetric,
   certificateReading,
@@ -31,25 +31,25 @@ import {
   gatewayCertificateReading,
   readValidity,
   renewalSettings,
-} from './certificates.js';
-import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
-import { conditionFactsKind, factsOf } from './facts.js';
-import { conditionFindings } from './findings.js';
-import { NextStart } from './next-start.js';
+} from './certificates.ts';
+import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.ts';
+import { conditionFactsKind, factsOf } from './facts.ts';
+import { conditionFindings } from './findings.ts';
+import { NextStart } from './next-start.ts';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
-import { adoptionsOf } from './programs/adoptions.js';
-import { rulesOfProgram } from './programs/evaluation.js';
-import { conditionsOf, programFindings } from './programs/findings.js';
-import { KnownProgramSeries, seriesOfPrograms } from './programs/known-series.js';
-import { ProgramRules, programsFile } from './programs/program-rules.js';
-import { recordedReadings } from './recorded-readings.js';
-import { noteRulesOfReplicas } from './replica-notes.js';
-import { reportOtherRules, reportOwnRules, summarizeProgramRules, summarizeRules } from './rule-report.js';
-import { type RuleSummaries, rulesKind } from './rules-record.js';
-import { RulesSource } from './rules-source.js';
-import { conditionsFile, withoutEarlierLoad } from './saved-conditions.js';
-import { unmatchedRuleFindings } from './unmatched-rules.js';
-import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.js';
+import { adoptionsOf } from './programs/adoptions.ts';
+import { rulesOfProgram } from './programs/evaluation.ts';
+import { conditionsOf, programFindings } from './programs/findings.ts';
+import { KnownProgramSeries, seriesOfPrograms } from './programs/known-series.ts';
+import { ProgramRules, programsFile } from './programs/program-rules.ts';
+import { recordedReadings } from './recorded-readings.ts';
+import { noteRulesOfReplicas } from './replica-notes.ts';
+import { reportOtherRules, reportOwnRules, summarizeProgramRules, summarizeRules } from './rule-report.ts';
+import { type RuleSummaries, rulesKind } from './rules-record.ts';
+import { RulesSource } from './rules-source.ts';
+import { conditionsFile, withoutEarlierLoad } from './saved-conditions.ts';
+import { unmatchedRuleFindings } from './unmatched-rules.ts';
+import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

@@ -1,5 +1,5 @@
 /** Chooses which conditions a node publishes when more conditions fire than fit in one record. */
-import { kindOf } from '../findings/finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.ts';
 import { type Condition, maxConditions } from '@starling/telemetry/records/conditions';
 
 export function ruleOf({ id }: Pick<Condition, 'id'>): string {

@@ -2,7 +2,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { programLabel, type SeriesMetric, type SeriesReading } from '@starling/telemetry/series/series';
-import type { Rules } from './rules.js';
+import type { Rules } from './rules.ts';
 
 export const recordedSources: readonly string[] = ['recorded series'];
 /** A reading with a reason keeps its condition, and raises no `no-data`. */

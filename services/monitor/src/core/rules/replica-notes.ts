@@ -1,8 +1,8 @@
 /** Lets `starling doctor` name the rules that see several replicas of a service, since their authors may expect a sum. */
 import { gapReasonOf, replicaNumberLabel } from '@starling/contract';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import { namesReplicas } from './replica-readings.js';
-import type { WatchedRule } from './watched-rule.js';
+import { namesReplicas } from './replica-readings.ts';
+import type { WatchedRule } from './watched-rule.ts';
 
 /** A node lists twelve blind spots, and the rules must leave room for the other features. */
 const maxNotedRules = 6;

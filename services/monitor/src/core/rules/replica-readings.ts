@@ -6,7 +6,7 @@ import { groupBy, replicaLabel, replicaNumberLabel } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Condition } from '@starling/telemetry/records/conditions';
-import type { Rule } from './rules.js';
+import type { Rule } from './rules.ts';
 
 export function namesReplicas({ where = {} }: Rule): boolean {
   return Object.hasOwn(where, replicaLabel);

@@ -5,9 +5,9 @@
 import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import type { SeriesMetric } from '@starling/telemetry/series/series';
-import { MetricCatalog } from './metric-catalog.js';
-import type { Rule } from './rules.js';
-import { selects } from './selection.js';
+import { MetricCatalog } from './metric-catalog.ts';
+import type { Rule } from './rules.ts';
+import { selects } from './selection.ts';
 
 /** Returns the series of a metric of which the node keeps a past. */
 export type StoredSeriesOf = (metric: string) => readonly SeriesMetric[];

@@ -1,5 +1,5 @@
 /** Finds rules that are valid, but cannot do what their author meant. */
-import type { Rule } from './rules.js';
+import type { Rule } from './rules.ts';
 
 export interface CheckedRule {
   /**

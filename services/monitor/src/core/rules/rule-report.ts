@@ -2,13 +2,13 @@
 import { type NodeStatus, type RuleInfo } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
-import { MetricCatalog } from './metric-catalog.js';
-import { ruleOf } from './overflow.js';
-import { findRestingSeries, type StoredSeriesOf } from './resting-series.js';
-import { mismatchSeparator, type RuleSummaries } from './rules-record.js';
-import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.js';
-import { findUnusedPatterns, selects } from './selection.js';
-import type { WatchedSeries, WatchedRule } from './watched-rule.js';
+import { MetricCatalog } from './metric-catalog.ts';
+import { ruleOf } from './overflow.ts';
+import { findRestingSeries, type StoredSeriesOf } from './resting-series.ts';
+import { mismatchSeparator, type RuleSummaries } from './rules-record.ts';
+import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.ts';
+import { findUnusedPatterns, selects } from './selection.ts';
+import type { WatchedSeries, WatchedRule } from './watched-rule.ts';
 
 type Match = RuleInfo['matches'][number];
 

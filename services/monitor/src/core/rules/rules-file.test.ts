@@ -1,7 +1,7 @@
 import { decodeText } from '@starling/runtime';
 import { describe, expect, it } from 'vitest';
-import { readRules } from './rules-file.js';
-import { defaultRules } from './rules.js';
+import { readRules } from './rules-file.ts';
+import { defaultRules } from './rules.ts';
 
 function read(content: string | object) {
   const result = readRules(typeof content === 'string' ? content : JSON.stringify(content));

@@ -3,10 +3,10 @@ import { dayMs } from '@starling/contract';
 import type { Result } from '@starling/gossip';
 import { firstErrors, readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
-import { findingKinds } from '../findings/finding-kinds.js';
-import { checkRule, type CheckedRule } from './rule-doubts.js';
-import { type AttributeFilter, defaultRules, faultMetrics, measures, type Rule, type Rules } from './rules.js';
-import { readThreshold } from './thresholds.js';
+import { findingKinds } from '../findings/finding-kinds.ts';
+import { checkRule, type CheckedRule } from './rule-doubts.ts';
+import { type AttributeFilter, defaultRules, faultMetrics, measures, type Rule, type Rules } from './rules.ts';
+import { readThreshold } from './thresholds.ts';
 
 export interface RuleSet {
   readonly rules: Rules;

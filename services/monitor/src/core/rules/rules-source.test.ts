@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import type { FileContent } from '../feature/watch-file.js';
-import { RulesSource } from './rules-source.js';
+import { systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import type { FileContent } from '../feature/watch-file.ts';
+import { RulesSource } from './rules-source.ts';
 
 it('follows the file, and keeps the old rules while it is invalid or missing', () => {
   const source = new RulesSource();

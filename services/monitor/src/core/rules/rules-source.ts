@@ -3,11 +3,11 @@
  * file overrides both.
  */
 import type { MetricDefinition } from '@starling/gossip';
-import type { FileContent } from '../feature/watch-file.js';
-import type { Notice } from './condition-monitor.js';
-import { defaultRuleSet, readRules, type RuleSet } from './rules-file.js';
-import { defaultRules } from './rules.js';
-import { findSeriesDoubts } from './series-doubts.js';
+import type { FileContent } from '../feature/watch-file.ts';
+import type { Notice } from './condition-monitor.ts';
+import { defaultRuleSet, readRules, type RuleSet } from './rules-file.ts';
+import { defaultRules } from './rules.ts';
+import { findSeriesDoubts } from './series-doubts.ts';
 
 export class RulesSource {
   /** The default rules with the network-wide policy applied, but without this node's own rules file. */

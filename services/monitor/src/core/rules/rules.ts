@@ -1,8 +1,8 @@
 /** The default rules, which the table of kinds declares. */
-import { findingKinds } from '../findings/finding-kinds.js';
-import type { Rules } from './rule.js';
+import { findingKinds } from '../findings/finding-kinds.ts';
+import type { Rules } from './rule.ts';
 
-export * from './rule.js';
+export * from './rule.ts';
 
 /** Metrics that exist only during a fault. A rule about such a metric does not report missing data. */
 export const faultMetrics: ReadonlySet<string> = new Set([

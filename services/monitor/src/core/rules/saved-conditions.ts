@@ -1,8 +1,8 @@
 /** The file `conditions.json`, which preserves firing conditions and the list of watched series across a restart. */
-import { kindOf } from '../findings/finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { SavedConditions } from './condition-monitor.js';
-import { ruleOf } from './overflow.js';
+import type { SavedConditions } from './condition-monitor.ts';
+import { ruleOf } from './overflow.ts';
 import { type Condition, severities } from '@starling/telemetry/records/conditions';
 
 const { text, number, list, object, orNull } = stored;

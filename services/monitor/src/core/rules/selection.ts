@@ -1,10 +1,10 @@
 /** Selects the series that a rule evaluates. */
 import { withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import { labelWithoutSecrets, quoteLabel } from '../../platform/foreign-text/labels.js';
-import { writtenLabelsOf } from './masked-labels.js';
+import { labelWithoutSecrets, quoteLabel } from '../../platform/foreign-text/labels.ts';
+import { writtenLabelsOf } from './masked-labels.ts';
 import { selectingValuesOf } from '@starling/telemetry/series/series';
-import type { AttributeFilter, Rule } from './rules.js';
+import type { AttributeFilter, Rule } from './rules.ts';
 
 type Attributes = MetricDefinition['attributes'];
 

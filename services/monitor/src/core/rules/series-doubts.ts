@@ -4,9 +4,9 @@
 import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
-import { MetricCatalog } from './metric-catalog.js';
-import type { Rule, Rules } from './rules.js';
-import { attributeOf, findUnusedPatterns } from './selection.js';
+import { MetricCatalog } from './metric-catalog.ts';
+import type { Rule, Rules } from './rules.ts';
+import { attributeOf, findUnusedPatterns } from './selection.ts';
 
 /**
  * The placeholders that every rule's condition text can use. Any other placeholder must name an attribute of the series.

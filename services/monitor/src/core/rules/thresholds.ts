@@ -1,6 +1,6 @@
 /** Reads a threshold that is written with a unit, such as "25h" or "10GB", in the unit of the rule's metric. */
 import { parseDuration, parseSize } from '@starling/runtime';
-import type { Rule } from './rules.js';
+import type { Rule } from './rules.ts';
 
 export interface Threshold {
   readonly value: number;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TimeWindow } from './time-window.js';
+import { TimeWindow } from './time-window.ts';
 
 it('weights each value by its time, so that an open page does not change a mean', () => {
   const window = new TimeWindow(600, 0.8, 0);

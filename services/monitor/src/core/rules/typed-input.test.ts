@@ -1,13 +1,13 @@
 /** These tests check that no part of a rules file is ignored or reinterpreted without a warning. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
-import { ConditionMonitor } from './condition-monitor.js';
-import { summarizeRules } from './rule-report.js';
-import { readRules, type RuleSet } from './rules-file.js';
-import type { RuleSummaries } from './rules-record.js';
-import { findSeriesDoubts } from './series-doubts.js';
-import { unmatchedRuleFindings } from './unmatched-rules.js';
+import { finderViewOf, type NetworkSnapshot } from '../findings/finder.ts';
+import { ConditionMonitor } from './condition-monitor.ts';
+import { summarizeRules } from './rule-report.ts';
+import { readRules, type RuleSet } from './rules-file.ts';
+import type { RuleSummaries } from './rules-record.ts';
+import { findSeriesDoubts } from './series-doubts.ts';
+import { unmatchedRuleFindings } from './unmatched-rules.ts';
 
 function read(file: object): RuleSet {
   const result = readRules(JSON.stringify(file));

@@ -3,8 +3,8 @@
  * different kinds of machines often share one rules file. A rule is one finding, however many machines have it.
  */
 import { groupBy } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../findings/finder.js';
-import { mismatchSeparator, type RuleSummary, rulesKind } from './rules-record.js';
+import type { FinderView, FindingDraft } from '../findings/finder.ts';
+import { mismatchSeparator, type RuleSummary, rulesKind } from './rules-record.ts';
 
 export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDraft[] {
   const keyOf = ({ name, definition }: RuleSummary): string => `${name} ${definition.split(/ (?:above|below) /)[0]}`;

@@ -3,13 +3,13 @@ import { formatTimestamp, groupBy } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '@starling/telemetry/measuring/application-source';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { writtenLabelsOf } from './masked-labels.js';
-import { Judgement, type JudgementState } from './judgement.js';
+import { writtenLabelsOf } from './masked-labels.ts';
+import { Judgement, type JudgementState } from './judgement.ts';
 import type { Condition } from '@starling/telemetry/records/conditions';
-import { isRecorded } from './recorded-readings.js';
-import { oneForEachId, readingsForRule } from './replica-readings.js';
-import type { Rule } from './rules.js';
-import { findUnusedPatterns, selects } from './selection.js';
+import { isRecorded } from './recorded-readings.ts';
+import { oneForEachId, readingsForRule } from './replica-readings.ts';
+import type { Rule } from './rules.ts';
+import { findUnusedPatterns, selects } from './selection.ts';
 
 export interface SavedSeries extends JudgementState {
   readonly metric: MetricDefinition;

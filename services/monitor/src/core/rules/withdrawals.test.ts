@@ -4,13 +4,13 @@
  */
 import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { sentenceOf } from '../../alerting/notifications/message.js';
-import { SenderNetwork } from '../../alerting/notifications/notifier.fixture.js';
-import { ConditionMonitor } from './condition-monitor.js';
-import type { Rule } from './rules.js';
-import { hashOfId, RecentWithdrawals, withdrawalsKind } from './withdrawals.js';
+import { sentenceOf } from '../../alerting/notifications/message.ts';
+import { SenderNetwork } from '../../alerting/notifications/notifier.fixture.ts';
+import { ConditionMonitor } from './condition-monitor.ts';
+import type { Rule } from './rules.ts';
+import { hashOfId, RecentWithdrawals, withdrawalsKind } from './withdrawals.ts';
 
 const rule: Rule = { metric: 'system.filesystem.utilization', above: 0.9, text: '{mountpoint} is {value} full' };
 const diskAt = (mountpoint: string, value: number): Reading => ({

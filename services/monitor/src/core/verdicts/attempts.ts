@@ -10,9 +10,9 @@
  */
 import { dayMs, hourMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { acceptedAfterMs, provisionalMs } from '../../platform/learning.js';
-import { medianOf } from '../../platform/statistics.js';
-import { goodQuality, type Quality } from './quality.js';
+import { acceptedAfterMs, provisionalMs } from '../../platform/learning.ts';
+import { medianOf } from '../../platform/statistics.ts';
+import { goodQuality, type Quality } from './quality.ts';
 
 export interface Attempt {
   readonly hasFailed: boolean;

@@ -1,6 +1,6 @@
 import { TimerScheduler } from '@starling/runtime';
 import { expect, it } from 'vitest';
-import { OwnDelay } from './own-delay.js';
+import { OwnDelay } from './own-delay.ts';
 
 /** Returns the time of the service for a probe of 2 s, on a machine whose timers fire this much too late. */
 async function serviceTimeWith(lateMs: number, isOverloaded = true) {

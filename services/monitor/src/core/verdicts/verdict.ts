@@ -8,8 +8,8 @@
  *     slow        attempts take many times as long as usual, from a majority of the places
  */
 import { formatMs } from '@starling/contract';
-import { median } from './attempts.js';
-import { goodQuality, type Quality } from './quality.js';
+import { median } from './attempts.ts';
+import { goodQuality, type Quality } from './quality.ts';
 
 export type VerdictState = 'up' | 'slow' | 'partial' | 'unreliable' | 'down' | 'unknown';
 

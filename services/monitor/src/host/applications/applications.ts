@@ -3,7 +3,7 @@ import { groupBy, inTurns } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { applicationSource } from '@starling/telemetry/measuring/application-source';
 import type { SeriesReading } from '@starling/telemetry/series/series';
-import type { Probes } from '../../platform/probes/probes.js';
+import type { Probes } from '../../platform/probes/probes.ts';
 import type { RankedReading } from '@starling/telemetry/measuring/reading';
 import {
   type CombinedSeries,
@@ -11,11 +11,11 @@ import {
   heldMs,
   type ReplicaSample,
   type ReplicaSeries,
-} from './combined-series.js';
-import { Replica, type Scrape } from './replica.js';
-import { scrapeIntervalMs } from './rising-total.js';
-import { SeriesNames } from './series-names.js';
-import type { Obstacle, Target } from './target.js';
+} from './combined-series.ts';
+import { Replica, type Scrape } from './replica.ts';
+import { scrapeIntervalMs } from './rising-total.ts';
+import { SeriesNames } from './series-names.ts';
+import type { Obstacle, Target } from './target.ts';
 
 export const applicationLimits = { replicas: 128, seriesOfOne: 500, seriesOfAll: 5_000 } as const;
 /** A container without a health check counts as ready at once, so its program gets this time to start. */

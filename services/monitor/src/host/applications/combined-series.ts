@@ -2,7 +2,7 @@
 import { groupBy, inTurns } from '@starling/contract';
 import { chooseExponent, metricId, type MetricDefinition } from '@starling/gossip';
 import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
-import { RisingTotal } from './rising-total.js';
+import { RisingTotal } from './rising-total.ts';
 
 export interface Sample {
   readonly metric: MetricDefinition;

@@ -7,8 +7,8 @@ import type { ContainerEngine } from '@starling/telemetry/machine/container-engi
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { readDeclaration } from './declaration.js';
-import { badLabel, type Obstacle, type Page, type Target, unreadable } from './target.js';
+import { readDeclaration } from './declaration.ts';
+import { badLabel, type Obstacle, type Page, type Target, unreadable } from './target.ts';
 
 export interface ContainerHost extends Pick<Machine, 'interfaces' | 'inventory'> {
   readonly engine: Pick<ContainerEngine, 'containers' | 'error' | 'runOf'>;

@@ -7,7 +7,7 @@
  * No word can name a host. The reasons never quote a value, because every member can read them.
  */
 import type { Result } from '@starling/gossip';
-import type { PodEndpoint } from '../../platform/kubernetes/cluster.js';
+import type { PodEndpoint } from '../../platform/kubernetes/cluster.ts';
 import { maxMetricsLabelLength, metricsLabel, type MetricsLabels } from '@starling/telemetry/machine/metrics-labels';
 
 export interface Declaration {

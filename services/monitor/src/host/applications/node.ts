@@ -13,19 +13,19 @@
 import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature, FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import type { OwnPodWatch } from '../../platform/kubernetes/cluster.js';
-import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import type { OwnPodWatch } from '../../platform/kubernetes/cluster.ts';
+import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
-import { probeSettings } from '../../platform/probes/settings.js';
-import { Applications } from './applications.js';
-import { findContainerTargets } from './container-targets.js';
-import { findPodTargets } from './pod-targets.js';
-import { scrapeIntervalMs } from './rising-total.js';
-import type { Obstacle, Target } from './target.js';
+import { probeSettings } from '../../platform/probes/settings.ts';
+import { Applications } from './applications.ts';
+import { findContainerTargets } from './container-targets.ts';
+import { findPodTargets } from './pod-targets.ts';
+import { scrapeIntervalMs } from './rising-total.ts';
+import type { Obstacle, Target } from './target.ts';
 
 const settings = {
   ...consumerSettings,

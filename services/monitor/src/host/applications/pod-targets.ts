@@ -1,8 +1,8 @@
 /** Finds the pods of this machine that offer metrics, and decides whether the address of each pod is still its own. */
-import type { OwnPod, OwnPodWatch } from '../../platform/kubernetes/cluster.js';
+import type { OwnPod, OwnPodWatch } from '../../platform/kubernetes/cluster.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import { type Declaration, readDeclaration } from './declaration.js';
-import { badLabel, type Target, unreadable } from './target.js';
+import { type Declaration, readDeclaration } from './declaration.ts';
+import { badLabel, type Target, unreadable } from './target.ts';
 
 export interface PodSources {
   readonly watch: Pick<OwnPodWatch, 'pods' | 'isCurrent'>;

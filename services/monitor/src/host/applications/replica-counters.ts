@@ -1,7 +1,7 @@
 /** Follows the counters of one container or pod from page to page, also while a page lacks some of them. */
 import type { MetricDefinition } from '@starling/gossip';
 import { Increase, isFirstEvents } from '@starling/telemetry/measuring/increase';
-import { heldMs, type Sample } from './combined-series.js';
+import { heldMs, type Sample } from './combined-series.ts';
 
 export interface PageTotal {
   readonly metric: MetricDefinition;

@@ -1,15 +1,15 @@
 /** Reads the page of one container or pod, and turns its lines into samples. */
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
-import type { Probes } from '../../platform/probes/probes.js';
+import type { Probes } from '../../platform/probes/probes.ts';
 import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
 import { UntypedCounters } from '@starling/telemetry/measuring/untyped-counters';
 import { type TextLimits, TextReader } from '@starling/telemetry/measuring/user-sources';
-import type { Sample } from './combined-series.js';
-import { matchesName } from './declaration.js';
-import { type PageTotal, ReplicaCounters } from './replica-counters.js';
-import type { SeriesNames } from './series-names.js';
-import { type Obstacle, type Page, unreadable } from './target.js';
+import type { Sample } from './combined-series.ts';
+import { matchesName } from './declaration.ts';
+import { type PageTotal, ReplicaCounters } from './replica-counters.ts';
+import type { SeriesNames } from './series-names.ts';
+import { type Obstacle, type Page, unreadable } from './target.ts';
 
 /** `samples` is null if the page could not be read. An obstacle beside samples says why some series are left out. */
 export interface Scrape {

@@ -1,7 +1,7 @@
 /** Gives the series of an application the names and labels under which every member can read them. */
 import { metricError, metricId, type MetricDefinition, reservedName } from '@starling/gossip';
-import { type MaskedLabels, withTag, writtenLabels } from '../../core/rules/masked-labels.js';
-import { quoteLabel, withoutAddresses } from '../../platform/foreign-text.js';
+import { type MaskedLabels, withTag, writtenLabels } from '../../core/rules/masked-labels.ts';
+import { quoteLabel, withoutAddresses } from '../../platform/foreign-text.ts';
 import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
 import { defineMetric } from '@starling/telemetry/measuring/user-metrics';
 

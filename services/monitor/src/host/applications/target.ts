@@ -1,6 +1,6 @@
 /** What the finders of containers and of pods hand to the scraper. */
 import type { GapReasonName } from '@starling/contract';
-import type { Declaration } from './declaration.js';
+import type { Declaration } from './declaration.ts';
 
 export interface Obstacle {
   readonly reason: GapReasonName;

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { OwnPod } from '../../platform/kubernetes/cluster.js';
+import type { OwnPod } from '../../platform/kubernetes/cluster.ts';
 import { parseContainers } from '@starling/telemetry/machine/engine-api';
-import { type ContainerHost, findContainerTargets } from './container-targets.js';
-import { readDeclaration } from './declaration.js';
-import { findPodTargets } from './pod-targets.js';
-import type { Page, Target } from './target.js';
+import { type ContainerHost, findContainerTargets } from './container-targets.ts';
+import { readDeclaration } from './declaration.ts';
+import { findPodTargets } from './pod-targets.ts';
+import type { Page, Target } from './target.ts';
 
 const describeTarget = ({ service, page }: Target): string =>
   `${service} ${page === null ? 'waits' : 'reason' in page ? page.text : `${page.address}:${page.port}${page.path}`}`;

@@ -4,7 +4,7 @@
  */
 import { formatMetric } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import type { Resource, TopConsumers } from './record.js';
+import type { Resource, TopConsumers } from './record.ts';
 import { parseCpuSeconds, parseMemory } from '@starling/telemetry/machine/proc';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import type { ExplainingFacts } from '@starling/telemetry/records/conditions';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { FailedUnits } from './failed-units.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { FailedUnits } from './failed-units.ts';
 
 /** Returns a function that scans while the given units have failed, or while `systemctl` fails with the given error. */
 function startScanning(hidesNames = false): (answer: readonly string[] | Error) => Promise<unknown[]> {

@@ -5,7 +5,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { formatLimit } from '@starling/telemetry/machine/unit-results';
-import type { Kill } from './oom-kills.js';
+import type { Kill } from './oom-kills.ts';
 import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 interface TimedKill extends Kill {

@@ -1,9 +1,9 @@
 /** The default rules about a machine's workloads: OOM kills at a memory limit, and failed or throttled systemd units. */
 import { happened, inState } from '@starling/contract';
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { statementOfFailedUnit } from './unit-statement.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import { statementOfFailedUnit } from './unit-statement.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 export const consumerKinds: FindingKinds = {
   'memory-limit': {

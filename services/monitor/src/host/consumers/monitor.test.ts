@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { ConsumerMonitor } from './monitor.js';
+import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { ConsumerMonitor } from './monitor.ts';
 
 const [MiB, GiB] = [2 ** 20, 2 ** 30];
 const container = `/${'c'.repeat(64)}`;

@@ -1,12 +1,12 @@
 /** Measures which workloads use the most CPU, memory and I/O, counts OOM kills, and words the results for alerts. */
 import type { Now } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
-import { MemoryGrowth } from './growth.js';
-import { KillLog } from './kill-log.js';
-import { type Kill, type MachineKills, withUnitResults } from './oom-kills.js';
-import type { Consumer, Resource, TopConsumers } from './record.js';
-import { type Scan, Scanner } from './scanner.js';
+import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.ts';
+import { MemoryGrowth } from './growth.ts';
+import { KillLog } from './kill-log.ts';
+import { type Kill, type MachineKills, withUnitResults } from './oom-kills.ts';
+import type { Consumer, Resource, TopConsumers } from './record.ts';
+import { type Scan, Scanner } from './scanner.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { fieldOf } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';

@@ -13,17 +13,17 @@
 import { isReplica } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { Feature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.js';
-import { ConsumerMonitor, minIntervalMs } from './monitor.js';
-import { consumersKind, type TopConsumers } from './record.js';
-import { RunHistory } from './run-history.js';
-import { listHostServices } from './service-listing.js';
-import { addServiceMetrics, ServiceSeries } from './service-series.js';
-import { knownServices, publishServices } from './services.js';
-import { currentViewOf } from '../../core/findings/finder.js';
+import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.ts';
+import { ConsumerMonitor, minIntervalMs } from './monitor.ts';
+import { consumersKind, type TopConsumers } from './record.ts';
+import { RunHistory } from './run-history.ts';
+import { listHostServices } from './service-listing.ts';
+import { addServiceMetrics, ServiceSeries } from './service-series.ts';
+import { knownServices, publishServices } from './services.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
 import { consumerSettings as settings, publishesNames } from '@starling/telemetry/machine/settings';
 
 /**

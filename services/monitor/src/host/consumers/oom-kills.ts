@@ -4,7 +4,7 @@
 import type { Units } from '@starling/telemetry/machine/systemd';
 import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
 import { endedAtMs, memoryLimitOf } from '@starling/telemetry/machine/unit-results';
-import type { GroupUsage, MemoryEvents } from './cgroups.js';
+import type { GroupUsage, MemoryEvents } from './cgroups.ts';
 
 export interface Victim {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** Measures the processes that belong to no pod, container or service, such as the processes of a login session. */
-import type { Usage } from './cgroups.js';
+import type { Usage } from './cgroups.ts';
 import { fieldOf } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { workloadInPath } from '@starling/telemetry/machine/workloads';

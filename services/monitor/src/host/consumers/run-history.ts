@@ -1,7 +1,7 @@
 /** Remembers in which of the last 30 minutes each service of this machine ran. The history is not stored. */
 import { minuteMs } from '@starling/contract';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
-import { historyMinutes, type ServiceRow } from './services-record.js';
+import { historyMinutes, type ServiceRow } from './services-record.ts';
 
 /** A systemd service that ends sooner is probably a task of a timer, and leaves the list with its end. */
 const minRunMs = 10 * minuteMs;

@@ -2,10 +2,10 @@
  * Measures the CPU, memory and I/O of all pods, containers, services and processes, and compares with the previous
  * scan.
  */
-import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usage } from './cgroups.js';
-import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.js';
-import { LooseProcesses } from './processes.js';
-import { type Consumer, maxConsumers, type Resource } from './record.js';
+import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usage } from './cgroups.ts';
+import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.ts';
+import { LooseProcesses } from './processes.ts';
+import { type Consumer, maxConsumers, type Resource } from './record.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import type { Workload } from '@starling/telemetry/machine/workloads';
 

@@ -1,8 +1,8 @@
 /** Answers `GET /v1/services` from the records of all hosts. */
 import { containsName, type HostServicesResponse, printable } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
-import { historyMinutes, servicesKind } from './services-record.js';
+import { historyMinutes, servicesKind } from './services-record.ts';
 
 const maxMachines = 100;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ServiceSeries } from './service-series.js';
+import { ServiceSeries } from './service-series.ts';
 
 it('each pod and replica has a series under a name that survives a rollout', () => {
   const series = new ServiceSeries();

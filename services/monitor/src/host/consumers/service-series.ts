@@ -9,7 +9,7 @@ import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/ser
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { purposeOf, serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { ServiceUsage } from './scanner.js';
+import type { ServiceUsage } from './scanner.ts';
 
 const cpuMetric = 'starling.service.cpu.time';
 const memoryMetric = 'starling.service.memory.usage';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { newRun } from '@starling/telemetry/machine/container-runs';
 import { parseContainers } from '@starling/telemetry/machine/engine-api';
-import { serviceRows } from './services.js';
+import { serviceRows } from './services.ts';
 
 it('the list has containers and services with their usage, the failed ones first, and no pods or housekeeping', () => {
   const entry = (name: string, State: string, Status: string) => ({

@@ -1,13 +1,13 @@
 /** Lists the containers and the systemd services of this machine for its page. */
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
 import { endingOfContainer } from '@starling/telemetry/machine/endings';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import type { Units } from '@starling/telemetry/machine/systemd';
 import { isContainerUnit, publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
-import type { RunHistory } from './run-history.js';
-import type { ServiceUsage } from './scanner.js';
-import { maxServiceRows, type ServiceRow, servicesKind } from './services-record.js';
+import type { RunHistory } from './run-history.ts';
+import type { ServiceUsage } from './scanner.ts';
+import { maxServiceRows, type ServiceRow, servicesKind } from './services-record.ts';
 
 export interface ServiceSources {
   /** The usage of the running services, by name. */

@@ -1,6 +1,6 @@
 /** Words a failed systemd unit by its result, such as `redis on db-1 was killed (signal 9)`. */
 import { happened, type Statement } from '@starling/contract';
-import type { RuleFacts } from '../../core/findings/finding-kind.js';
+import type { RuleFacts } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 
 /** The values of a unit's `Result` (systemd.exec(5), `$SERVICE_RESULT`). */

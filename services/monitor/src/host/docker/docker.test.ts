@@ -8,7 +8,7 @@ import { type ContainerRun, runAfter, runAsListed } from '@starling/telemetry/ma
 import { endingOfContainer } from '@starling/telemetry/machine/endings';
 import { parseContainers, parseEvent, parseLog } from '@starling/telemetry/machine/engine-api';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
-import { faultOf } from './faults.js';
+import { faultOf } from './faults.ts';
 
 const labels = (service: string, number = '1') => ({
   'com.docker.compose.project': 'shop',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type ContainerRun, newRun, runAsListed } from '@starling/telemetry/machine/container-runs';
 import { parseContainers } from '@starling/telemetry/machine/engine-api';
-import { afterBoot, ExpectedServices } from './expected-services.js';
+import { afterBoot, ExpectedServices } from './expected-services.ts';
 
 /** Each word is the state of a service in the engine's list, and the way in which its run has ended. */
 const states: Readonly<Record<string, readonly [state: string, status: string, end?: Partial<ContainerRun>]>> = {

@@ -4,7 +4,7 @@
  * engine. Removing its container, as `docker compose down` does, ends the expectation.
  */
 import { groupBy } from '@starling/contract';
-import type { ContainerAbsence } from '../../records/container-states.js';
+import type { ContainerAbsence } from '../../records/container-states.ts';
 import { type ContainerRun, isServiceRun } from '@starling/telemetry/machine/container-runs';
 import { endingOfContainer } from '@starling/telemetry/machine/endings';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';

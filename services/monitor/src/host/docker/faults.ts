@@ -1,12 +1,12 @@
 /** Decides which containers are in trouble, and words their findings. */
 import { happened, inState, listOf, type Statement, timeless, withRemark } from '@starling/contract';
-import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { type ContainerAbsence, type ContainerFault, containerStatesKind } from '../../records/container-states.js';
+import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { type ContainerAbsence, type ContainerFault, containerStatesKind } from '../../records/container-states.ts';
 import { type ContainerRun, type Exit, isServiceRun, longRunMs } from '@starling/telemetry/machine/container-runs';
 import { endingOfContainer } from '@starling/telemetry/machine/endings';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { findRestartLoop } from '../../core/findings/restart-loop.js';
+import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 /** An engine reports the end of a container shortly before the stop or the removal that has caused the end. */
 const settleMs = 10_000;

@@ -1,5 +1,5 @@
 /** The findings about the containers of Docker and Podman (docs/detect/containers.md). */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const dockerKinds: FindingKinds = {
   'container-down': {

@@ -12,9 +12,9 @@
  * Without that setting, the node only says that containers run, so that the scope line can say what is missing.
  */
 import type { Task } from '@starling/runtime';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { type ContainerStates, containerStatesKind } from '../../records/container-states.js';
+import { type ContainerStates, containerStatesKind } from '../../records/container-states.ts';
 import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
@@ -23,9 +23,9 @@ import { consumerSettings, graceSettings, publishesNames } from '@starling/telem
 import { hasListenerIn, readListeners } from '@starling/telemetry/machine/sockets';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import type { Workload } from '@starling/telemetry/machine/workloads';
-import { afterBoot, ExpectedServices } from './expected-services.js';
-import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.js';
-import { containerRunsFile, type StoredRuns } from './stored.js';
+import { afterBoot, ExpectedServices } from './expected-services.ts';
+import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.ts';
+import { containerRunsFile, type StoredRuns } from './stored.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = { ...consumerSettings, ...graceSettings } as const;

@@ -1,7 +1,7 @@
 /** The file that preserves how containers have ended, because the engine does not say that twice. */
 import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { ExpectedService } from './expected-services.js';
+import type { ExpectedService } from './expected-services.ts';
 
 export interface StoredRuns {
   readonly bootId: string;

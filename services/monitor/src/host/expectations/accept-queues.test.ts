@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AcceptQueues } from './accept-queues.js';
+import { AcceptQueues } from './accept-queues.ts';
 
 it.each([
   ['one sight of a short queue is no evidence', [1], false, undefined],

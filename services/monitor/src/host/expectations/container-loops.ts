@@ -3,8 +3,8 @@
  * Only a crashing container is started again and again. Some containers restart by design, so a closed port is blamed
  * on a container only if it closed when the restarts began.
  */
-import { togetherMs } from '../../core/findings/began-together.js';
-import { findRestartLoop } from '../../core/findings/restart-loop.js';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 interface Series {
   readonly firstMs: number;

@@ -1,9 +1,9 @@
 /** Publishes this machine's evidence for the graph, and scans early when a finding elsewhere awaits its cause. */
-import { subjectId } from '../../core/causes/subject.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { endingsKind } from './endings.js';
-import { portUnitsKind, suspicionsKind } from './evidence.js';
-import type { ExpectationMonitor } from './monitor.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { endingsKind } from './endings.ts';
+import { portUnitsKind, suspicionsKind } from './evidence.ts';
+import type { ExpectationMonitor } from './monitor.ts';
 
 /** However many findings appear, they cause at most one early scan in this time. */
 const minSearchGapMs = 5_000;

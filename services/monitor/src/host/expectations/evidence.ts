@@ -5,17 +5,17 @@
  */
 import { happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { containerStatesKind } from '../../records/container-states.js';
+import { containerStatesKind } from '../../records/container-states.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { servedPortsKind } from '../../records/served-ports.js';
-import { endingsKind } from './endings.js';
-import { type Expectation, expectationsKind, maxNameBytes } from './record.js';
-import { statementOfRule } from '../../core/rules/findings.js';
+import { servedPortsKind } from '../../records/served-ports.ts';
+import { endingsKind } from './endings.ts';
+import { type Expectation, expectationsKind, maxNameBytes } from './record.ts';
+import { statementOfRule } from '../../core/rules/findings.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** A cause's index is its number on the wire, so add new causes at the end. */

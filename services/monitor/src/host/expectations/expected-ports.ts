@@ -1,7 +1,7 @@
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { ExpectedPort } from '../../records/entrances/declaration.js';
-import { portUnitsKind } from './evidence.js';
-import { expectationsKind } from './record.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { ExpectedPort } from '../../records/entrances/declaration.ts';
+import { portUnitsKind } from './evidence.ts';
+import { expectationsKind } from './record.ts';
 
 /** Returns undefined unless this machine is expected to serve a TCP port, or was until a recent stop. */
 export function findExpectedPort(

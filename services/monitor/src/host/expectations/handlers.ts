@@ -10,10 +10,10 @@ import {
   type RouteHandlers,
 } from '@starling/contract';
 import { flatMapInSlices } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
-import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
-import { type RetireRequests, retireSubject } from './retire-requests.js';
+import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.ts';
+import { type RetireRequests, retireSubject } from './retire-requests.ts';
 
 export function expectationHandlers(context: FeatureContext, requests: RetireRequests): Partial<RouteHandlers> {
   const { network, clock, log } = context;

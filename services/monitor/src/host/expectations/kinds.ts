@@ -3,10 +3,10 @@
  * Their metrics exist only during and shortly after a fault.
  */
 import { inState, type Statement } from '@starling/contract';
-import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.js';
+import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { quietIf } from '../../core/findings/quiet.js';
-import { endOfStalledPort } from './outcome.js';
+import { quietIf } from '../../core/findings/quiet.ts';
+import { endOfStalledPort } from './outcome.ts';
 
 export const expectationKinds: FindingKinds = {
   'port-closed': {

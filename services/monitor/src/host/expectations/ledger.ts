@@ -4,7 +4,7 @@
  */
 import { minuteMs } from '@starling/contract';
 import { scanJitterMs } from '@starling/telemetry/machine/machine';
-import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.js';
+import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.ts';
 
 /**
  * How long a new port or mount must exist before its disappearance counts as a fault. There is one time for items that

@@ -1,20 +1,20 @@
 /**
  * A fake machine with systemd for tests. The port and mount monitor runs on it with the default rules, in virtual time.
  */
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
-import { ruleOf } from '../../core/rules/overflow.js';
-import { defaultRules } from '../../core/rules/rules.js';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { ConditionMonitor } from '../../core/rules/condition-monitor.ts';
+import { ruleOf } from '../../core/rules/overflow.ts';
+import { defaultRules } from '../../core/rules/rules.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import type { DnsResult } from '../../platform/probes/dns.js';
+import type { DnsResult } from '../../platform/probes/dns.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { ResolverObserver } from './resolvers.js';
-import { ExpectationMonitor } from './monitor.js';
-import { expectationKinds } from './record.js';
-import { expectationsFile, type StoredExpectations } from './stored.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { ResolverObserver } from './resolvers.ts';
+import { ExpectationMonitor } from './monitor.ts';
+import { expectationKinds } from './record.ts';
+import { expectationsFile, type StoredExpectations } from './stored.ts';
 import type { UnitProperties } from '@starling/telemetry/machine/systemd';
 
 export interface Socket {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { parseState } from '@starling/telemetry/feature/state';
-import { choose } from './handlers.js';
-import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
-import { type Expectation, expectationKinds, expectationsKind } from './record.js';
-import { RetireRequests, retireSubject } from './retire-requests.js';
-import { countExpected } from './scope.js';
-import { expectationsFile } from './stored.js';
+import { choose } from './handlers.ts';
+import { defaultRoute, MadeUpMachine } from './machine.fixture.ts';
+import { type Expectation, expectationKinds, expectationsKind } from './record.ts';
+import { RetireRequests, retireSubject } from './retire-requests.ts';
+import { countExpected } from './scope.ts';
+import { expectationsFile } from './stored.ts';
 
 const noAnswer = { ok: false, isAnswered: false, reason: 'no answer' } as const;
 

@@ -8,19 +8,19 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import { gauge } from '@starling/telemetry/series/series';
 import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
 import { publicUnitName } from '@starling/telemetry/machine/unit-names';
-import { portFaults } from '../../records/served-ports.js';
-import { ContainerLoops } from './container-loops.js';
-import { containerStops, PortEndings, type ServiceEnding } from './endings.js';
-import { maxPortUnits, type PortUnit, type Suspicion } from './evidence.js';
-import { type Entry, Ledger, maxEntriesOfKind } from './ledger.js';
+import { portFaults } from '../../records/served-ports.ts';
+import { ContainerLoops } from './container-loops.ts';
+import { containerStops, PortEndings, type ServiceEnding } from './endings.ts';
+import { maxPortUnits, type PortUnit, type Suspicion } from './evidence.ts';
+import { type Entry, Ledger, maxEntriesOfKind } from './ledger.ts';
 import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
-import { MountObserver } from './mounts.js';
-import { linkObserver, routeObserver } from './network.js';
-import type { Observer } from './observer.js';
-import { PortObserver, type PortOptions } from './ports.js';
-import type { Expectation, ExpectationKind } from './record.js';
-import type { StoredExpectations } from './stored.js';
-import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.js';
+import { MountObserver } from './mounts.ts';
+import { linkObserver, routeObserver } from './network.ts';
+import type { Observer } from './observer.ts';
+import { PortObserver, type PortOptions } from './ports.ts';
+import type { Expectation, ExpectationKind } from './record.ts';
+import type { StoredExpectations } from './stored.ts';
+import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.ts';
 
 export interface ExpectationOptions extends Partial<
   Pick<PortOptions, 'clientFaultOf' | 'isJudgedAsClosed' | 'checkedPorts' | 'servesSite'>

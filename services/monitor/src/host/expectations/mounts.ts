@@ -3,9 +3,9 @@ import { truncateText } from '@starling/gossip/format';
 import { withDeadline } from '@starling/runtime';
 import { type DataMounts, diskType, isAutomount, isOnDemand } from '@starling/telemetry/machine/data-mounts';
 import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
-import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
-import type { Observer } from './observer.js';
-import { maxNameBytes } from './record.js';
+import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.ts';
+import type { Observer } from './observer.ts';
+import { maxNameBytes } from './record.ts';
 
 const statDeadlineMs = 5_000;
 

@@ -1,9 +1,9 @@
 /** Observes the default routes and the speeds of the network links. */
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { Sustained } from '../../platform/sustained.js';
-import { earnMs, type Entry, type Sighting } from './ledger.js';
+import { Sustained } from '../../platform/sustained.ts';
+import { earnMs, type Entry, type Sighting } from './ledger.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import type { Observer } from './observer.js';
+import type { Observer } from './observer.ts';
 
 /** Matches a default route. The capture groups are the route's interface and flags. */
 const ipv4Default = /^(\S+)\s+0{8}\s+\w{8}\s+(\w{4})(?:\s+-?\d+){3}\s+0{8}\s/gm;

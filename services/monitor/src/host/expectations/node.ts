@@ -11,9 +11,9 @@
  * To stop expecting that port, a user runs `starling retire web-1 443` on any node.
  */
 import type { Task, ValidSettingValues } from '@starling/runtime';
-import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import { parseSubject, subjectId } from '../../core/causes/subject.ts';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import {
   consumerSettings,
@@ -21,18 +21,18 @@ import {
   graceSettings,
   watchedParts,
 } from '@starling/telemetry/machine/settings';
-import { probeSettings } from '../../platform/probes/settings.js';
+import { probeSettings } from '../../platform/probes/settings.ts';
 import type { State } from '@starling/telemetry/feature/state';
-import { entrancesKind, hostScope } from '../../records/entrances/record.js';
-import { clientFaultOf, portFaults, servedPortsKind } from '../../records/served-ports.js';
-import { isOverloaded } from '../../core/verdicts/overload.js';
-import { containerStops } from './endings.js';
+import { entrancesKind, hostScope } from '../../records/entrances/record.ts';
+import { clientFaultOf, portFaults, servedPortsKind } from '../../records/served-ports.ts';
+import { isOverloaded } from '../../core/verdicts/overload.ts';
+import { containerStops } from './endings.ts';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
-import { coreObstacles } from './core-collectors.js';
-import { portUnitGraph, suspicionFindings } from './evidence.js';
-import { EvidencePublisher } from './evidence-publisher.js';
-import { expectationHandlers } from './handlers.js';
-import { ExpectationMonitor } from './monitor.js';
+import { coreObstacles } from './core-collectors.ts';
+import { portUnitGraph, suspicionFindings } from './evidence.ts';
+import { EvidencePublisher } from './evidence-publisher.ts';
+import { expectationHandlers } from './handlers.ts';
+import { ExpectationMonitor } from './monitor.ts';
 import {
   expectationId,
   type ExpectationKind,
@@ -40,12 +40,12 @@ import {
   expectationsKind,
   type RetireRequest,
   retireRequestsKind,
-} from './record.js';
-import { resolverFindings, resolverHealthKind } from './resolver-health.js';
-import { ResolverObserver } from './resolvers.js';
-import { RetireRequests, retireRequestsFile, retireSubject } from './retire-requests.js';
-import { withServiceFacts } from './service-facts.js';
-import { expectationsFile, type StoredExpectations } from './stored.js';
+} from './record.ts';
+import { resolverFindings, resolverHealthKind } from './resolver-health.ts';
+import { ResolverObserver } from './resolvers.ts';
+import { RetireRequests, retireRequestsFile, retireSubject } from './retire-requests.ts';
+import { withServiceFacts } from './service-facts.ts';
+import { expectationsFile, type StoredExpectations } from './stored.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

@@ -1,6 +1,6 @@
 import type { Inventory } from '@starling/telemetry/machine/machine';
-import type { Entry, Sighting, AbsenceVerdict } from './ledger.js';
-import type { ExpectationKind } from './record.js';
+import type { Entry, Sighting, AbsenceVerdict } from './ledger.ts';
+import type { ExpectationKind } from './record.ts';
 
 /** Lists one kind of watched item on the machine, such as its listening ports or its mounts. */
 export interface Observer {

@@ -1,9 +1,9 @@
 /** Decides what has become of a finding about a port that has stalled. */
 import type { Finding } from '@starling/contract';
-import { subjectId } from '../../core/causes/subject.js';
-import type { Verdict } from '../../core/incidents/problem.js';
-import type { FinderView } from '../../records/finder-view.js';
-import { servedPortsKind } from '../../records/served-ports.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { Verdict } from '../../core/incidents/problem.ts';
+import type { FinderView } from '../../records/finder-view.ts';
+import { servedPortsKind } from '../../records/served-ports.ts';
 
 /** The hang of a port that has had no client since ends as unmeasured, because nobody knows whether the port answers. */
 export function endOfStalledPort({ node, about }: Finding, { record }: FinderView): Verdict | undefined {

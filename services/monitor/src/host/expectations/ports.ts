@@ -6,13 +6,13 @@ import { stateOfGroup } from '@starling/telemetry/machine/processes';
 import { readWaitingPeers } from '@starling/telemetry/machine/sockets';
 import type { UnitProperties } from '@starling/telemetry/machine/systemd';
 import { purposeOf } from '@starling/telemetry/machine/unit-names';
-import { portFaults } from '../../records/served-ports.js';
-import { AcceptQueues } from './accept-queues.js';
-import { type ContainerLoops, maxContainers } from './container-loops.js';
-import type { PortEndings } from './endings.js';
-import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
-import type { Observer } from './observer.js';
-import type { UnitWatcher } from './unit-watcher.js';
+import { portFaults } from '../../records/served-ports.ts';
+import { AcceptQueues } from './accept-queues.ts';
+import { type ContainerLoops, maxContainers } from './container-loops.ts';
+import type { PortEndings } from './endings.ts';
+import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.ts';
+import type { Observer } from './observer.ts';
+import type { UnitWatcher } from './unit-watcher.ts';
 
 /** After a start, the node needs this long to see again that a port does not answer the members that use it. */
 const relearnMs = 150_000;

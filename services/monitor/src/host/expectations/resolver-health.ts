@@ -1,11 +1,11 @@
 /** Partial faults of a machine's name servers: their record (PROTOCOL 4.23) and their findings. */
 import { inState, type Statement } from '@starling/contract';
-import { subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type Degradation, goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.js';
-import { reportDegradation } from '../../core/verdicts/verdict.js';
+import { type Degradation, goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.ts';
+import { reportDegradation } from '../../core/verdicts/verdict.ts';
 
 export interface ResolverHealth {
   readonly quality: Quality;

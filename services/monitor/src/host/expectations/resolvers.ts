@@ -3,19 +3,19 @@
  * servers that lose queries, are slow, or resolve only internal names are published as `ResolverHealth`.
  */
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { NodeServices } from '../../core/feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { NodeServices } from '../../core/feature/needs.ts';
 import { scanJitterMs } from '@starling/telemetry/machine/machine';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.js';
-import { parseResolvConf } from '../../platform/probes/resolv-conf.js';
-import { Sustained } from '../../platform/sustained.js';
-import { Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.js';
-import { OwnDelay } from '../../core/verdicts/own-delay.js';
-import { goodQuality, hasLevelChanged } from '../../core/verdicts/quality.js';
-import { earnMs, type Entry, type Sighting } from './ledger.js';
-import type { Observer } from './observer.js';
-import { type ResolverHealth, resolverHealthKind } from './resolver-health.js';
+import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.ts';
+import { parseResolvConf } from '../../platform/probes/resolv-conf.ts';
+import { Sustained } from '../../platform/sustained.ts';
+import { Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.ts';
+import { OwnDelay } from '../../core/verdicts/own-delay.ts';
+import { goodQuality, hasLevelChanged } from '../../core/verdicts/quality.ts';
+import { earnMs, type Entry, type Sighting } from './ledger.ts';
+import type { Observer } from './observer.ts';
+import { type ResolverHealth, resolverHealthKind } from './resolver-health.ts';
 
 export interface ResolverContext extends Pick<FeatureContext, 'machine' | 'clock' | 'scheduler' | 'publish'> {
   readonly probes: Pick<NodeServices['probes'], 'queryDns'>;

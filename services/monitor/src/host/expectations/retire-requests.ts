@@ -5,7 +5,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Schema } from '@starling/contract';
 import { type State, type StateDeclaration, stored } from '@starling/runtime';
-import { type RetireRequest, retireRequestLimits } from './record.js';
+import { type RetireRequest, retireRequestLimits } from './record.ts';
 
 /**
  * How long a `starling retire` request stays published. The time is longer if the target node is down, so that the node

@@ -1,7 +1,7 @@
 /** Counts what the machines are expected to have, for the list of what is watched. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
-import { type ExpectationKind, expectationsKind } from './record.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { type ExpectationKind, expectationsKind } from './record.ts';
 
 interface ExpectedCounts extends Readonly<Record<'ports' | 'mounts' | 'resolvers' | 'omitted', number>> {
   readonly nodesWithoutPorts: readonly NodeId[];

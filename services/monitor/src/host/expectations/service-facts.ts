@@ -3,16 +3,16 @@
  * unit, from any feature, and names the service in its statement. The absence of a machine gets the fact `services`.
  */
 import { factsOf, type Finding, isServiceName, printable } from '@starling/contract';
-import { parseSubject, type Subject } from '../../core/causes/subject.js';
-import { type FinderView, withStatement } from '../../core/findings/finder.js';
-import { isAbsence, isLateness, kindOf } from '../../core/findings/finding-kinds.js';
+import { parseSubject, type Subject } from '../../core/causes/subject.ts';
+import { type FinderView, withStatement } from '../../core/findings/finder.ts';
+import { isAbsence, isLateness, kindOf } from '../../core/findings/finding-kinds.ts';
 import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
 import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { isEndingUnknown } from '../../records/earlier-texts.js';
-import { endingsKind } from './endings.js';
-import { portUnitsKind } from './evidence.js';
-import { expectationsKind } from './record.js';
-import { statementOfService } from './service-statement.js';
+import { isEndingUnknown } from '../../records/earlier-texts.ts';
+import { endingsKind } from './endings.ts';
+import { portUnitsKind } from './evidence.ts';
+import { expectationsKind } from './record.ts';
+import { statementOfService } from './service-statement.ts';
 
 const maxLostServices = 8;
 /** Programs that nearly every machine runs for itself. */

@@ -1,9 +1,9 @@
 /** The file that preserves the list of expected ports, mounts and other items across a reboot. */
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { PortEnding } from './endings.js';
-import type { SavedLedger } from './ledger.js';
-import { expectationKinds, expectationStates } from './record.js';
-import type { RestartLoop } from './unit-watcher.js';
+import type { PortEnding } from './endings.ts';
+import type { SavedLedger } from './ledger.ts';
+import { expectationKinds, expectationStates } from './record.ts';
+import type { RestartLoop } from './unit-watcher.ts';
 
 export interface StoredExpectations extends SavedLedger {
   readonly loops: readonly RestartLoop[];

@@ -4,7 +4,7 @@
  */
 import type { Inventory } from '@starling/telemetry/machine/machine';
 import type { Systemd, UnitProperties } from '@starling/telemetry/machine/systemd';
-import { findRestartLoop } from '../../core/findings/restart-loop.js';
+import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 /**
  * A systemd unit is in a restart loop if, within ten minutes, three scans each find that it has restarted again.

@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { withOneForecast } from './findings.js';
+import { withOneForecast } from './findings.ts';
 
 const findingOf = (cause: string, about: string, threshold = 1): Finding =>
   ({ cause, node: 'a', about, evidence: { threshold } }) as unknown as Finding;

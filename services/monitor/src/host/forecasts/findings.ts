@@ -1,11 +1,11 @@
 /** Makes one failing disk one incident, and gives one filling disk one forecast. */
 import { diskOfResource, factsOf, type Finding } from '@starling/contract';
-import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { completeFinding, type FinderView } from '../../core/findings/finder.js';
-import { conditionFindings } from '../../core/rules/findings.js';
+import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { completeFinding, type FinderView } from '../../core/findings/finder.ts';
+import { conditionFindings } from '../../core/rules/findings.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { withQuietIf } from '../../core/findings/quiet.js';
+import { withQuietIf } from '../../core/findings/quiet.ts';
 
 const brokenFileSystem = ['filesystem-read-only', 'mount-failing'];
 const forecasts = ['running-out', 'disk-growing'];

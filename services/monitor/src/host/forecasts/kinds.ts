@@ -1,7 +1,7 @@
 /** The default rules about limits, forecasts, hardware and the hypervisor. */
 import { inState, type Statement, timeless } from '@starling/contract';
-import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 const minute = 60;
 

@@ -12,13 +12,13 @@
  */
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { consumerSettings } from '@starling/telemetry/machine/settings';
-import type { Feature, RunningFeature } from '../../core/feature/feature.js';
-import { Disks } from './disks.js';
-import { storageGraph, withOneForecast } from './findings.js';
-import { InterfaceErrors } from './interface-errors.js';
-import { openFileCounter, ProcessLimits, processScanIntervalMs } from './process-limits.js';
-import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.js';
-import { maxShares, TimeLeft } from './time-left.js';
+import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
+import { Disks } from './disks.ts';
+import { storageGraph, withOneForecast } from './findings.ts';
+import { InterfaceErrors } from './interface-errors.ts';
+import { openFileCounter, ProcessLimits, processScanIntervalMs } from './process-limits.ts';
+import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.ts';
+import { maxShares, TimeLeft } from './time-left.ts';
 
 export const resourcesFeature: Feature<typeof consumerSettings> = {
   settings: consumerSettings,

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
-import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
+import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.ts';
 import { openMachine } from '@starling/telemetry/machine/machine';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { openFileCounter, ProcessLimits } from './process-limits.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { openFileCounter, ProcessLimits } from './process-limits.ts';
 
 function limitsOf(
   files: Readonly<Record<string, string>>,

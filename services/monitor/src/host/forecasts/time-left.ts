@@ -3,9 +3,9 @@
  * `starling.time_left`.
  */
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { exhaustedShare, Forecast, maxHorizonMs } from './forecast.js';
-import { mountpoint, type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.js';
-import type { Peak } from './stored-peaks.js';
+import { exhaustedShare, Forecast, maxHorizonMs } from './forecast.ts';
+import { mountpoint, type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.ts';
+import type { Peak } from './stored-peaks.ts';
 
 /** A resource below this utilization gets no forecast, so that many nearly empty file systems cost no memory. */
 const minTrackedShare = 0.05;

@@ -3,7 +3,7 @@
  * that node.ts derives.
  */
 import { happened, inState, timeless } from '@starling/contract';
-import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.js';
+import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
 
 /** A job fails only at its next run. */
 const noticeMs = 15 * 60_000;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
-import { defaultRules } from '../../core/rules/rules.js';
+import { ConditionMonitor } from '../../core/rules/condition-monitor.ts';
+import { defaultRules } from '../../core/rules/rules.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { jobsFeature } from './node.js';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { jobsFeature } from './node.ts';
 import { identifyProcess, jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-runs';
 
 const stat = (state: string, startTicks: number): string => `7 (a) b) ${state} ${'0 '.repeat(18)}${startTicks} 0`;

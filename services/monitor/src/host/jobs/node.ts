@@ -8,10 +8,10 @@
  *     db-1: The job backup did not finish: its run from 2027-01-11 03:00 UTC was killed
  */
 import { formatTimestamp } from '@starling/contract';
-import type { Feature } from '../../core/feature/feature.js';
+import type { Feature } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { isAbsence, orUnknown, ReadError } from '@starling/telemetry/machine/errors';
-import { SustainedSet } from '../../platform/sustained.js';
+import { SustainedSet } from '../../platform/sustained.ts';
 import { type Liveness, livenessOf, openRunMetric, type ProcFiles } from '@starling/telemetry/measuring/job-runs';
 
 interface OpenRun {

@@ -2,8 +2,8 @@
  * Maintains the 24-hour pass/fail history of cluster DNS, Services or the API server. A node publishes only when a
  * state changes, so readers extend the history up to the present.
  */
-import { markStrip, shiftStrip, slotMs, stripSlots } from '../../platform/probes/strip.js';
-import type { PartHealth } from './record.js';
+import { markStrip, shiftStrip, slotMs, stripSlots } from '../../platform/probes/strip.ts';
+import type { PartHealth } from './record.ts';
 
 /** Extends a 24-hour pass/fail history from `fromMs` to `toMs`, assuming that the state has not changed in between. */
 export function extendStrip(strip: string, { state }: Pick<PartHealth, 'state'>, fromMs: number, toMs: number): string {

@@ -4,8 +4,8 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.js';
-import { clusterParts, type PartHealth, partStates } from './record.js';
+import { goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.ts';
+import { clusterParts, type PartHealth, partStates } from './record.ts';
 
 /** The parts of the control plane, which only the elected watchers observe, by their Leases. */
 export const leaseParts = ['writes', 'scheduler', 'controllers'] as const;

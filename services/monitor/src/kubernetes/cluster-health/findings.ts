@@ -1,17 +1,17 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
 import { factsOf, type Finding, groupBy, nounOfMembers, startMsOf, unableTo } from '@starling/contract';
-import { subjectId } from '../../core/causes/subject.js';
-import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
-import { togetherMs } from '../../core/findings/began-together.js';
-import { type CommonFault, findCommonFault, type MachineFault } from '../../core/findings/common-fault.js';
-import { watcherCount } from '../../records/kubernetes/agreement.js';
-import { isStarved } from '../../records/stalls.js';
-import { decideVerdict, reportDegradation, type Verdict } from '../../core/verdicts/verdict.js';
-import { allParts, leaseParts, type Part } from './details-record.js';
-import { hasFault, type Observation, observationsOf } from './observations.js';
-import { clusterHealthKind, clusterParts } from './record.js';
-import { statementOfCluster, statementOfDegradation, statementOfMachine } from './statements.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.ts';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import { type CommonFault, findCommonFault, type MachineFault } from '../../core/findings/common-fault.ts';
+import { watcherCount } from '../../records/kubernetes/agreement.ts';
+import { isStarved } from '../../records/stalls.ts';
+import { decideVerdict, reportDegradation, type Verdict } from '../../core/verdicts/verdict.ts';
+import { allParts, leaseParts, type Part } from './details-record.ts';
+import { hasFault, type Observation, observationsOf } from './observations.ts';
+import { clusterHealthKind, clusterParts } from './record.ts';
+import { statementOfCluster, statementOfDegradation, statementOfMachine } from './statements.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 interface Wording {
   readonly cause: string;

@@ -1,9 +1,9 @@
 /** The edges between the parts of a Kubernetes cluster, and from the checks that its pods probe. */
 import { groupBy } from '@starling/contract';
-import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { type Observation, observationsOf } from './observations.js';
-import { clusterHealthKind } from './record.js';
+import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { type Observation, observationsOf } from './observations.ts';
+import { clusterHealthKind } from './record.ts';
 
 /** What each part needs as seen from the same machine, or from all machines. */
 const neededParts: Readonly<Record<string, readonly string[]>> = {

@@ -1,7 +1,7 @@
 /**
  * The kinds of findings about the parts of a Kubernetes cluster. Most kinds can concern one machine or most.
  */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const clusterHealthKinds: FindingKinds = {
   'cluster-dns': {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Leases } from './leases.js';
+import { Leases } from './leases.ts';
 
 const startMs = Date.UTC(2027, 0, 4);
 

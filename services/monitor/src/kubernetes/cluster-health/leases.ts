@@ -3,9 +3,9 @@
  * the controller manager every 2 s. A Lease that stands still while the API server answers shows that its writer or etcd fails.
  */
 import type { Now } from '@starling/gossip';
-import type { Cluster } from '../../platform/kubernetes/cluster.js';
-import { acceptedAfterMs } from '../../platform/learning.js';
-import type { RoundResult } from './probe-round.js';
+import type { Cluster } from '../../platform/kubernetes/cluster.ts';
+import { acceptedAfterMs } from '../../platform/learning.ts';
+import type { RoundResult } from './probe-round.ts';
 
 const staleMs = 25_000;
 /** A Lease that was renewed within this time proves that the cluster has its writer. */

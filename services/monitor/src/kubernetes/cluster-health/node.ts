@@ -13,22 +13,22 @@
 import { type AsOf, gapReasonOf, type NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { watcherCount } from '../../records/kubernetes/agreement.js';
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
-import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
-import { probeSettings } from '../../platform/probes/settings.js';
-import { median } from '../../core/verdicts/attempts.js';
-import { goodQuality } from '../../core/verdicts/quality.js';
-import { isOverloaded } from '../../core/verdicts/overload.js';
-import { clusterDetailsKind, type Part, type PartDetails } from './details-record.js';
-import { clusterHealthFindings, explainNotReady } from './findings.js';
-import { clusterGraph } from './graph.js';
-import { Leases } from './leases.js';
-import { ClusterProber } from './prober.js';
-import { healthFile } from './saved-health.js';
-import { currentViewOf } from '../../core/findings/finder.js';
+import type { Feature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { watcherCount } from '../../records/kubernetes/agreement.ts';
+import { machinesKind } from '../../records/kubernetes/machines-record.ts';
+import { daemonSetSettings } from '../../platform/kubernetes/settings.ts';
+import { probeSettings } from '../../platform/probes/settings.ts';
+import { median } from '../../core/verdicts/attempts.ts';
+import { goodQuality } from '../../core/verdicts/quality.ts';
+import { isOverloaded } from '../../core/verdicts/overload.ts';
+import { clusterDetailsKind, type Part, type PartDetails } from './details-record.ts';
+import { clusterHealthFindings, explainNotReady } from './findings.ts';
+import { clusterGraph } from './graph.ts';
+import { Leases } from './leases.ts';
+import { ClusterProber } from './prober.ts';
+import { healthFile } from './saved-health.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

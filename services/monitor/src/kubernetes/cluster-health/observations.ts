@@ -1,11 +1,11 @@
 /** Collects what the live nodes have published about the parts of their Kubernetes clusters. */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
-import { emptyStrip } from '../../platform/probes/strip.js';
-import { localQuality, type Place } from '../../core/verdicts/verdict.js';
-import { allParts, clusterDetailsKind, type Part } from './details-record.js';
-import { type ClusterHealth, clusterHealthKind, clusterParts, type PublishedPart } from './record.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { machinesKind } from '../../records/kubernetes/machines-record.ts';
+import { emptyStrip } from '../../platform/probes/strip.ts';
+import { localQuality, type Place } from '../../core/verdicts/verdict.ts';
+import { allParts, clusterDetailsKind, type Part } from './details-record.ts';
+import { type ClusterHealth, clusterHealthKind, clusterParts, type PublishedPart } from './record.ts';
 
 /** The vote of one machine about one part. Its `sinceMs` and `quality` are by the clock of this node. */
 export interface Observation

@@ -1,11 +1,11 @@
 /** What this pod knows about one part of the cluster: whether the part is down from here, and how well it works. */
 import type { Now } from '@starling/gossip';
-import { Sustained } from '../../platform/sustained.js';
-import { Attempts } from '../../core/verdicts/attempts.js';
-import type { Quality } from '../../core/verdicts/quality.js';
-import type { Part, PartDetails } from './details-record.js';
-import type { PartResult } from './probe-round.js';
-import type { PartHealth } from './record.js';
+import { Sustained } from '../../platform/sustained.ts';
+import { Attempts } from '../../core/verdicts/attempts.ts';
+import type { Quality } from '../../core/verdicts/quality.ts';
+import type { Part, PartDetails } from './details-record.ts';
+import type { PartResult } from './probe-round.ts';
+import type { PartHealth } from './record.ts';
 
 /** A healthy cluster answers a DNS query or the read of one object in milliseconds. */
 const plainlySlowMs = 1_000;

@@ -1,10 +1,10 @@
 /** Probes the parts of the cluster once, and works out from the answers which part is broken. */
 import type { HostPort } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { ApiServerProbe } from '../../platform/kubernetes/api-server.js';
-import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
-import type { Attempt } from '../../core/verdicts/attempts.js';
-import type { Part } from './details-record.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { ApiServerProbe } from '../../platform/kubernetes/api-server.ts';
+import type { ProbeResult, Probes } from '../../platform/probes/probes.ts';
+import type { Attempt } from '../../core/verdicts/attempts.ts';
+import type { Part } from './details-record.ts';
 
 export interface PartResult {
   /** Why the part could not be used in this round; null if it could. */

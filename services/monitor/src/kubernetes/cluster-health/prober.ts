@@ -2,25 +2,25 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toHex } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { emptyStrip } from '../../platform/probes/strip.js';
+import { emptyStrip } from '../../platform/probes/strip.ts';
 import type { State } from '@starling/telemetry/feature/state';
-import { OwnDelay, type ServiceTimeOf } from '../../core/verdicts/own-delay.js';
-import { extendStrip } from './day-strip.js';
-import { allParts, clusterDetailsKind, leaseParts, type Part, type PartDetails } from './details-record.js';
-import type { Leases } from './leases.js';
-import type { Quality } from '../../core/verdicts/quality.js';
-import { PartVote } from './part.js';
+import { OwnDelay, type ServiceTimeOf } from '../../core/verdicts/own-delay.ts';
+import { extendStrip } from './day-strip.ts';
+import { allParts, clusterDetailsKind, leaseParts, type Part, type PartDetails } from './details-record.ts';
+import type { Leases } from './leases.ts';
+import type { Quality } from '../../core/verdicts/quality.ts';
+import { PartVote } from './part.ts';
 import {
   type PartResult,
   type ProbeKnowledge,
   type RoundOptions,
   type RoundResult,
   runProbeRound,
-} from './probe-round.js';
-import { type ClusterHealth, clusterHealthKind, type ClusterPart, clusterParts, type PartHealth } from './record.js';
-import { restoreVotes, type SavedHealth } from './saved-health.js';
+} from './probe-round.ts';
+import { type ClusterHealth, clusterHealthKind, type ClusterPart, clusterParts, type PartHealth } from './record.ts';
+import { restoreVotes, type SavedHealth } from './saved-health.ts';
 
 export interface ProberOptions extends RoundOptions, Pick<FeatureContext, 'publish' | 'random' | 'scheduler'> {
   readonly network: Pick<FeatureContext['network'], 'nodeCount'> & { asOf(): { readonly cutOffSince?: string } };

@@ -2,7 +2,7 @@
  * Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17).
  */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
-import { stripSlots } from '../../platform/probes/strip.js';
+import { stripSlots } from '../../platform/probes/strip.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 export const clusterParts = ['dns', 'services', 'api-server'] as const;

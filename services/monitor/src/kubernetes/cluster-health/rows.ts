@@ -3,12 +3,12 @@
  * checks.
  */
 import { type CheckInfo, groupBy, nounOfMembers, printable, zoneOf } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { decideVerdict, reportDegradation } from '../../core/verdicts/verdict.js';
-import { clusterNames } from '../../records/kubernetes/cluster-names.js';
-import { extendStrip } from './day-strip.js';
-import { type Observation, observationsOf } from './observations.js';
-import { type ClusterPart, clusterParts } from './record.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { decideVerdict, reportDegradation } from '../../core/verdicts/verdict.ts';
+import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
+import { extendStrip } from './day-strip.ts';
+import { type Observation, observationsOf } from './observations.ts';
+import { type ClusterPart, clusterParts } from './record.ts';
 
 const labels: Readonly<Record<ClusterPart, Pick<CheckInfo, 'name' | 'url'>>> = {
   dns: { name: 'Cluster DNS', url: 'dns:kubernetes.default.svc' },

@@ -4,11 +4,11 @@
  */
 import { isIP } from 'node:net';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { acceptedAfterMs } from '../../platform/learning.js';
-import { clusterDetailsKind, type Part } from './details-record.js';
-import { PartVote } from './part.js';
-import { maxEndpoints, type ProbeKnowledge } from './probe-round.js';
-import { clusterParts, type PartHealth } from './record.js';
+import { acceptedAfterMs } from '../../platform/learning.ts';
+import { clusterDetailsKind, type Part } from './details-record.ts';
+import { PartVote } from './part.ts';
+import { maxEndpoints, type ProbeKnowledge } from './probe-round.ts';
+import { clusterParts, type PartHealth } from './record.ts';
 
 export interface SavedHealth extends ProbeKnowledge {
   readonly failed: readonly PartHealth[];

@@ -1,6 +1,6 @@
 /** Words the faults of the parts of a cluster, for most machines and for one machine. */
 import { inState, type Statement, timeless, unableTo } from '@starling/contract';
-import type { Part } from './details-record.js';
+import type { Part } from './details-record.ts';
 
 /** @param machines such as `all machines` or `4 of 5 machines` */
 export function statementOfCluster(part: Part, machines: string): Statement {

@@ -5,11 +5,11 @@
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { agreeOnReports, membersByScope, watcherCount } from '../../records/kubernetes/agreement.js';
-import { lastKnownMark } from '../../records/kubernetes/report-texts.js';
-import type { Cluster, OpenCluster } from '../../platform/kubernetes/cluster.js';
-import type { Report, WatcherKind, WatcherRecord } from '../../records/kubernetes/reports.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { agreeOnReports, membersByScope, watcherCount } from '../../records/kubernetes/agreement.ts';
+import { lastKnownMark } from '../../records/kubernetes/report-texts.ts';
+import type { Cluster, OpenCluster } from '../../platform/kubernetes/cluster.ts';
+import type { Report, WatcherKind, WatcherRecord } from '../../records/kubernetes/reports.ts';
 
 export type LabelledNode = Pick<NodeStatus, 'id' | 'state' | 'labels' | 'ageSeconds'>;
 

@@ -1,8 +1,8 @@
 /** Works out which named Kubernetes cluster a finding concerns. Messages, printed commands and Prometheus show the name. */
 import { factsOf, type Finding, kubernetesClusterOf } from '@starling/contract';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import type { FinderView } from '../../records/finder-view.js';
-import { clusterNames } from '../../records/kubernetes/cluster-names.js';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import type { FinderView } from '../../records/finder-view.ts';
+import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
 
 /** Adds the field `kubernetesCluster`. A typed check gets no cluster, because its probers are not its target. */

@@ -1,15 +1,15 @@
 /** Works out which namespace and workload a finding concerns. Routes, silences, Prometheus and the web UI select by them. */
 import { factsOf, type Finding, type Owner, printable } from '@starling/contract';
-import type { FinderView } from '../../records/finder-view.js';
-import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
-import { serviceOfHost } from '../../platform/kubernetes/selection.js';
+import type { FinderView } from '../../records/finder-view.ts';
+import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.ts';
+import { serviceOfHost } from '../../platform/kubernetes/selection.ts';
 import {
   clusterViewOf,
   type ReportedCluster,
   reportedClusters,
   reportedService,
   reportedState,
-} from '../../records/kubernetes/reported-clusters.js';
+} from '../../records/kubernetes/reported-clusters.ts';
 
 /** A dead ingress controller concerns every namespace with an entrance. */
 const maxOwners = 200;

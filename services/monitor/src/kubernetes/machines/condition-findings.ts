@@ -1,11 +1,11 @@
 /** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
 import { groupBy, type Statement } from '@starling/contract';
-import { subjectId } from '../../core/causes/subject.js';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import { conditionEffects, isCertainFault } from './node-conditions.js';
-import { type CommonFault, findCommonFault, type MachineFault } from '../../core/findings/common-fault.js';
-import type { ReportedMachine } from '../../records/kubernetes/reported-machines.js';
-import { quietIf, quietOf, withQuietIf } from '../../core/findings/quiet.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import { conditionEffects, isCertainFault } from './node-conditions.ts';
+import { type CommonFault, findCommonFault, type MachineFault } from '../../core/findings/common-fault.ts';
+import type { ReportedMachine } from '../../records/kubernetes/reported-machines.ts';
+import { quietIf, quietOf, withQuietIf } from '../../core/findings/quiet.ts';
 
 /**
  * A fault counts as cluster-wide if it affects most Kubernetes machines, or at least this many. The fixed number is

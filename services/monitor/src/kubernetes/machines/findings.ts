@@ -2,14 +2,14 @@
  * Turns Kubernetes reports about machines into findings. Planned removals raise no finding, and faults get a reason.
  */
 import { type Finding, inState, type NodeStatus, printable } from '@starling/contract';
-import { clusterNames } from '../../records/kubernetes/cluster-names.js';
-import { type GraphPart, subjectId } from '../../core/causes/subject.js';
-import { isAbsence } from '../../core/findings/finding-kinds.js';
-import { type FinderView, type FindingDraft, withClause, withText } from '../../core/findings/finder.js';
-import { nodeConditionFindings } from './condition-findings.js';
-import { hasUnreachablePods } from '../../records/earlier-texts.js';
-import { type ReportedMachine, reportedMachines } from '../../records/kubernetes/reported-machines.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
+import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
+import { type GraphPart, subjectId } from '../../core/causes/subject.ts';
+import { isAbsence } from '../../core/findings/finding-kinds.ts';
+import { type FinderView, type FindingDraft, withClause, withText } from '../../core/findings/finder.ts';
+import { nodeConditionFindings } from './condition-findings.ts';
+import { hasUnreachablePods } from '../../records/earlier-texts.ts';
+import { type ReportedMachine, reportedMachines } from '../../records/kubernetes/reported-machines.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
 
 /**
  * When Kubernetes removes a machine on purpose, findings about the machine are suppressed for this long. The time

@@ -1,5 +1,5 @@
 /** Asks the Kubernetes API why no Starling node reports from a machine that is Ready and has a running Starling pod. */
-import type { Cluster, ClusterPod } from '../../platform/kubernetes/cluster.js';
+import type { Cluster, ClusterPod } from '../../platform/kubernetes/cluster.ts';
 
 /**
  * Why a running Starling pod does not report. `unreachable`: the pod is ready, but the network does not reach it.

@@ -1,6 +1,6 @@
 /** The kinds of findings that come from what Kubernetes reports about its machines. */
 import { inState } from '@starling/contract';
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 /**
  * The default disk utilization above which the rule `kubelet-disk` fires. With this default the finding sends no

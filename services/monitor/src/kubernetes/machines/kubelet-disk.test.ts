@@ -3,12 +3,12 @@
  * produces.
  */
 import { expect, it } from 'vitest';
-import { withoutInhibited } from '../../../../../test/support/findings.js';
-import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
-import { ruleOf } from '../../core/rules/overflow.js';
-import { defaultRules, type Rule } from '../../core/rules/rules.js';
-import { completeFinding } from '../../core/findings/finder.js';
-import { quietImageCache } from './kubelet-disk.js';
+import { withoutInhibited } from '../../../../../test/support/findings.ts';
+import { ConditionMonitor } from '../../core/rules/condition-monitor.ts';
+import { ruleOf } from '../../core/rules/overflow.ts';
+import { defaultRules, type Rule } from '../../core/rules/rules.ts';
+import { completeFinding } from '../../core/findings/finder.ts';
+import { quietImageCache } from './kubelet-disk.ts';
 
 const metric = {
   name: 'starling.kubernetes.disk.utilization',

@@ -4,8 +4,8 @@
  */
 import { factsOf, type Finding } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { imageCacheShare } from './kinds.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
+import { imageCacheShare } from './kinds.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
 
 const kubeletDiskMetric = 'starling.kubernetes.disk.utilization';
 

@@ -1,5 +1,5 @@
 /** Decides which conditions of a Kubernetes Node are faults. Kubernetes does not say whether `True` is good or bad. */
-import type { ClusterMachine } from '../../platform/kubernetes/cluster.js';
+import type { ClusterMachine } from '../../platform/kubernetes/cluster.ts';
 
 /** What each standard Kubernetes Node condition means for the machine's pods. */
 export const conditionEffects: ReadonlyMap<string, string> = new Map([

@@ -10,14 +10,14 @@
  *     node-3: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space
  */
 import { readDuration, setting } from '@starling/runtime';
-import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.js';
-import type { Feature, RunningFeature } from '../../core/feature/feature.js';
+import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.ts';
+import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/feature/needs.js';
-import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
-import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
-import { schedulingHandler } from './scheduling.js';
-import { watchMachines } from './watcher.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { kubeletGraph, machineFindings, reviewAbsences } from './findings.ts';
+import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.ts';
+import { schedulingHandler } from './scheduling.ts';
+import { watchMachines } from './watcher.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

@@ -1,12 +1,12 @@
 /**
  * Compares what Kubernetes expects with what gossip shows. Runs only on the few nodes that watch the Kubernetes API.
  */
-import type { ClusterMachine, ClusterPod, ClusterSnapshot } from '../../platform/kubernetes/cluster.js';
-import type { Diagnosis } from './inquiries.js';
-import { badConditionsOf } from './node-conditions.js';
-import { type MachineReport, machinesKind } from '../../records/kubernetes/machines-record.js';
-import { unreachablePods } from '../../records/kubernetes/report-texts.js';
-import type { LabelledNode } from '../common/cluster-watcher.js';
+import type { ClusterMachine, ClusterPod, ClusterSnapshot } from '../../platform/kubernetes/cluster.ts';
+import type { Diagnosis } from './inquiries.ts';
+import { badConditionsOf } from './node-conditions.ts';
+import { type MachineReport, machinesKind } from '../../records/kubernetes/machines-record.ts';
+import { unreachablePods } from '../../records/kubernetes/report-texts.ts';
+import type { LabelledNode } from '../common/cluster-watcher.ts';
 
 export interface ReportInput {
   readonly cluster: ClusterSnapshot;

@@ -1,9 +1,9 @@
 /** Reads the cordon and the taints of one machine from the Kubernetes API, when somebody opens the page of that machine. */
 import type { RouteHandlers } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
-import type { Cluster } from '../../platform/kubernetes/cluster.js';
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
+import type { Cluster } from '../../platform/kubernetes/cluster.ts';
+import { machinesKind } from '../../records/kubernetes/machines-record.ts';
 
 /** At most this many requests to the API server are under way. */
 const maxRequests = 4;

@@ -1,16 +1,16 @@
 /** Runs on the elected watchers: compares the machines that Kubernetes lists with the nodes that gossip knows. */
-import type { Needs } from '../../core/feature/needs.js';
-import type { Cluster, ClusterSnapshot, ClusterWatch } from '../../platform/kubernetes/cluster.js';
-import { machinesKind, type MachinesRecord, type MachineState } from '../../records/kubernetes/machines-record.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import type { Cluster, ClusterSnapshot, ClusterWatch } from '../../platform/kubernetes/cluster.ts';
+import { machinesKind, type MachinesRecord, type MachineState } from '../../records/kubernetes/machines-record.ts';
 import {
   ClusterWatcher,
   type LabelledNode,
   type Reporter,
   type WatcherContext,
   type WatchRound,
-} from '../common/cluster-watcher.js';
-import { Inquiries } from './inquiries.js';
-import { reportMachines, silentPods } from './report.js';
+} from '../common/cluster-watcher.ts';
+import { Inquiries } from './inquiries.ts';
+import { reportMachines, silentPods } from './report.ts';
 
 type Context = WatcherContext & Needs<'retire'>;
 

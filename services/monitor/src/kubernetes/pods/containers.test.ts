@@ -2,13 +2,13 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.js';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { completeFinding, finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { containerFindings, reviewLimitKills } from './findings.js';
-import { containersFeature } from './node.js';
-import { containersKind, type ContainersRecord } from './record.js';
+import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.ts';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { completeFinding, finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { containerFindings, reviewLimitKills } from './findings.ts';
+import { containersFeature } from './node.ts';
+import { containersKind, type ContainersRecord } from './record.ts';
 
 const uid = '0a1b2c3d-0000-4000-8000-000000000001';
 

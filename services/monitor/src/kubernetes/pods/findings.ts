@@ -3,15 +3,15 @@
  * that crashes on several machines is one finding about the workload.
  */
 import { type Finding, happened, inState, listOf, type Statement, timeless } from '@starling/contract';
-import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { append } from '../../records/kubernetes/agreement.js';
-import { withOwners } from '../common/finding-owners.js';
+import { parseSubject, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { append } from '../../records/kubernetes/agreement.ts';
+import { withOwners } from '../common/finding-owners.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
-import { reportedWorkload } from '../../records/kubernetes/reported-clusters.js';
-import { containerFaults, type ContainerProblem, containersKind } from './record.js';
-import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
+import { reportedMachines } from '../../records/kubernetes/reported-machines.ts';
+import { reportedWorkload } from '../../records/kubernetes/reported-clusters.ts';
+import { containerFaults, type ContainerProblem, containersKind } from './record.ts';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.ts';
 
 interface PlacedProblem extends ContainerProblem {
   readonly node: string;

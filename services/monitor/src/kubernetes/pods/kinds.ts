@@ -2,7 +2,7 @@
  * The kinds of findings about crashing, throttled and evicted pods. They send notifications only if the user has set
  * `STARLING_CONTAINERS=notify`.
  */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const containerKinds: FindingKinds = {
   'container-crash-loop': {

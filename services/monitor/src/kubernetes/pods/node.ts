@@ -11,12 +11,12 @@
  * cluster's operator.
  */
 import { inTurns } from '@starling/contract';
-import type { Feature } from '../../core/feature/feature.js';
-import { containerFindings, reviewLimitKills } from './findings.js';
-import { type ContainerProblem, containersKind } from './record.js';
-import { RestartTracker } from './restarts.js';
-import { containerSettings } from '../../platform/kubernetes/settings.js';
-import { ThrottlingTracker } from './throttling.js';
+import type { Feature } from '../../core/feature/feature.ts';
+import { containerFindings, reviewLimitKills } from './findings.ts';
+import { type ContainerProblem, containersKind } from './record.ts';
+import { RestartTracker } from './restarts.ts';
+import { containerSettings } from '../../platform/kubernetes/settings.ts';
+import { ThrottlingTracker } from './throttling.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const scanIntervalMs = 30_000;

@@ -3,7 +3,7 @@
  * read.
  */
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { findRestartLoop } from '../../core/findings/restart-loop.js';
+import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 interface History {
   readonly restarts: number;

@@ -2,7 +2,7 @@
 import { fieldOf } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { hierarchyOf, type Workload } from '@starling/telemetry/machine/workloads';
-import { SustainedSet } from '../../platform/sustained.js';
+import { SustainedSet } from '../../platform/sustained.ts';
 
 /** A pod is added or removed only after two scans in a row agree. */
 const delays = { forMs: 15_000, keepMs: 15_000 } as const;

@@ -3,22 +3,22 @@
  * that it calls, and a Service needs its workloads. While calls fail, the caller also needs the path to the Service.
  */
 import { groupBy, happened, listOf, type Statement, unableTo } from '@starling/contract';
-import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { togetherMs } from '../../core/findings/began-together.js';
-import type { Call } from '../../records/kubernetes/pod-edges.js';
-import { scaledToZero } from '../../records/kubernetes/report-texts.js';
+import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import type { Call } from '../../records/kubernetes/pod-edges.ts';
+import { scaledToZero } from '../../records/kubernetes/report-texts.ts';
 import {
   type ReportedCluster,
   reportedService,
   reportedState,
   reportedWorkload,
-} from '../../records/kubernetes/reported-clusters.js';
-import type { ServiceFault, WorkloadProblem } from '../../records/kubernetes/workload-types.js';
-import { hasOwnFault } from './obstacles.js';
-import { callMapOf, isController, isRouter } from './routers.js';
-import { quietIf } from '../../core/findings/quiet.js';
-import { isFailing } from '../../records/used-ports.js';
+} from '../../records/kubernetes/reported-clusters.ts';
+import type { ServiceFault, WorkloadProblem } from '../../records/kubernetes/workload-types.ts';
+import { hasOwnFault } from './obstacles.ts';
+import { callMapOf, isController, isRouter } from './routers.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
+import { isFailing } from '../../records/used-ports.ts';
 
 /** Callers that are being stopped together with their server have ended after this time. */
 const unservedMs = 60_000;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Call } from '../../records/kubernetes/pod-edges.js';
-import { fact } from '../../records/kubernetes/workloads-record.js';
-import { ChangeLog, type ChangeRound } from './changes.js';
+import type { Call } from '../../records/kubernetes/pod-edges.ts';
+import { fact } from '../../records/kubernetes/workloads-record.ts';
+import { ChangeLog, type ChangeRound } from './changes.ts';
 
 const minuteMs = 60_000;
 

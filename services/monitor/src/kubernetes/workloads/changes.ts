@@ -3,7 +3,7 @@
  * publishes. A large cluster has more changes than fit into a record, so the changes that can explain a fault come first.
  */
 import { groupBy } from '@starling/contract';
-import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
+import type { ApplicationMap } from '../../records/kubernetes/pod-edges.ts';
 import {
   isChangeDetail,
   isEvent,
@@ -11,7 +11,7 @@ import {
   isScaling,
   type WorkloadReport,
   workloadsKind,
-} from '../../records/kubernetes/workloads-record.js';
+} from '../../records/kubernetes/workloads-record.ts';
 
 export const changeLimits = {
   kept: 5_000,

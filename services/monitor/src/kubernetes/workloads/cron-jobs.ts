@@ -2,11 +2,11 @@
  * Reports a CronJob that used to succeed, and whose next two runs have had their time without a success. The runs have had
  * their time when they have ended, when their pod cannot be created or started, or after some hours.
  */
-import type { ClusterCronJob, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
-import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.js';
-import { hangOfCronJob } from '../../records/earlier-texts.js';
-import { unendingRun } from '../../records/kubernetes/report-texts.js';
-import type { CronJobFailure } from '../../records/kubernetes/workload-types.js';
+import type { ClusterCronJob, WorkloadSnapshot } from '../../platform/kubernetes/cluster.ts';
+import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.ts';
+import { hangOfCronJob } from '../../records/earlier-texts.ts';
+import { unendingRun } from '../../records/kubernetes/report-texts.ts';
+import type { CronJobFailure } from '../../records/kubernetes/workload-types.ts';
 
 export const maxReportedCronJobs = 10;
 /** A pod that lacks its image or its configuration waits for good, so its run counts as failed after this time. */

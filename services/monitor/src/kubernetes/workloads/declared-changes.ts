@@ -8,15 +8,15 @@ import {
   type Declaration,
   type DeclaredObject,
   podAnnotationsField,
-} from '../../platform/kubernetes/cluster.js';
+} from '../../platform/kubernetes/cluster.ts';
 import {
   type ChangeFacts,
   type FieldChange,
   noDetails,
   withinRecordLimits,
-} from '../../records/kubernetes/declared-change.js';
-import { firstBackendField, reasonOfChange } from '../../records/kubernetes/report-texts.js';
-import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+} from '../../records/kubernetes/declared-change.ts';
+import { firstBackendField, reasonOfChange } from '../../records/kubernetes/report-texts.ts';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
 
 /** A changed ConfigMap is reported for at most this many of the workloads that read it. */
 const maxReaders = 5;

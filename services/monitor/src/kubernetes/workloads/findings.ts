@@ -1,27 +1,27 @@
 /** Turns the agreed reports about workloads into findings, and into edges of the graph of what needs what. */
 import { describePlace, inState, type Statement, unableTo } from '@starling/contract';
-import { clusterNames } from '../../records/kubernetes/cluster-names.js';
-import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { hangOfCronJob, splitReason } from '../../records/earlier-texts.js';
-import { append } from '../../records/kubernetes/agreement.js';
-import { describeProblem } from '../../records/kubernetes/report-texts.js';
+import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
+import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { hangOfCronJob, splitReason } from '../../records/earlier-texts.ts';
+import { append } from '../../records/kubernetes/agreement.ts';
+import { describeProblem } from '../../records/kubernetes/report-texts.ts';
 import {
   clusterViewOf,
   type ReportedCluster,
   reportedClusters,
   reportedWorkload,
-} from '../../records/kubernetes/reported-clusters.js';
+} from '../../records/kubernetes/reported-clusters.ts';
 import type {
   BlockedMachine,
   CronJobFailure,
   Fault,
   WorkloadProblem,
-} from '../../records/kubernetes/workload-types.js';
-import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
-import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.js';
-import { dnsCheck } from './services.js';
-import { quietIf } from '../../core/findings/quiet.js';
+} from '../../records/kubernetes/workload-types.ts';
+import { callFindings, callGraph, notifiesAboutApplications } from './calls.ts';
+import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.ts';
+import { dnsCheck } from './services.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 export function workloadFindings(network: FinderView): FindingDraft[] {
   const clusters = reportedClusters(network);

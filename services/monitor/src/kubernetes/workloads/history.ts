@@ -1,10 +1,10 @@
 /** Follows one workload over time, and decides from its status whether the workload is dead. */
-import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
-import type { PodFacts } from '../../records/kubernetes/report-facts.js';
-import { describeProblem } from '../../records/kubernetes/report-texts.js';
-import type { WorkloadProblem } from '../../records/kubernetes/workload-types.js';
-import { Sustained } from '../../platform/sustained.js';
-import { type Hindrance, type Reason, reasons } from './obstacles.js';
+import type { ClusterWorkload } from '../../platform/kubernetes/cluster.ts';
+import type { PodFacts } from '../../records/kubernetes/report-facts.ts';
+import { describeProblem } from '../../records/kubernetes/report-texts.ts';
+import type { WorkloadProblem } from '../../records/kubernetes/workload-types.ts';
+import { Sustained } from '../../platform/sustained.ts';
+import { type Hindrance, type Reason, reasons } from './obstacles.ts';
 
 /**
  * A workload without a ready pod is reported after a grace time, which allows for a slow start after a drain or a rollout.

@@ -1,5 +1,5 @@
 /** The kinds of findings about the workloads of a Kubernetes cluster. */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const workloadKinds: FindingKinds = {
   'workload-down': {

@@ -2,8 +2,8 @@
  * Runs on the elected watchers: reports the labels by which routes, windows and silences select. A record has no room for all
  * labels of a cluster, so only the named keys of the namespaces and workloads in trouble are reported.
  */
-import type { ClusterNamespace, Labels } from '../../platform/kubernetes/pods.js';
-import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { ClusterNamespace, Labels } from '../../platform/kubernetes/pods.ts';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
 
 /** The labels of namespaces come first, because one of them serves many workloads. */
 const maxLabels = 48;

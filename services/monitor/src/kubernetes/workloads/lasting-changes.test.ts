@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
-import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
-import { fact, readRevisions } from '../../records/kubernetes/workloads-record.js';
-import { ChangeLog } from './changes.js';
-import { DeclaredChanges } from './declared-changes.js';
-import { workloadChangesFile } from './lasting-changes.js';
-import { RevisionLog } from './revisions.js';
+import type { ClusterWorkload } from '../../platform/kubernetes/cluster.ts';
+import { fact, readRevisions } from '../../records/kubernetes/workloads-record.ts';
+import { ChangeLog } from './changes.ts';
+import { DeclaredChanges } from './declared-changes.ts';
+import { workloadChangesFile } from './lasting-changes.ts';
+import { RevisionLog } from './revisions.ts';
 
 const nowMs = 1_800_000_000_000;
 

@@ -4,15 +4,15 @@
  */
 import { toHex } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf } from '../../core/findings/finder.js';
-import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
 import { ofCluster } from '@starling/telemetry/replicated/handover';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
-import { type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { ChangeLog } from './changes.js';
+import { reportedClusters } from '../../records/kubernetes/reported-clusters.ts';
+import { type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { ChangeLog } from './changes.ts';
 
 interface ClusterChanges<Report = WorkloadReport> {
   readonly scope: string;

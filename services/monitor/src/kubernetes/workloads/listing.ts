@@ -10,11 +10,11 @@ import type {
   OpenCluster,
   WorkloadSnapshot,
   WorkloadWatch,
-} from '../../platform/kubernetes/cluster.js';
-import type { Amounts } from '../../platform/kubernetes/pods.js';
-import { imageNameOf } from '../../records/kubernetes/report-texts.js';
-import { podListOf, totalsByWorkload } from './pod-list.js';
-import { PodOwners } from './pod-owners.js';
+} from '../../platform/kubernetes/cluster.ts';
+import type { Amounts } from '../../platform/kubernetes/pods.ts';
+import { imageNameOf } from '../../records/kubernetes/report-texts.ts';
+import { podListOf, totalsByWorkload } from './pod-list.ts';
+import { PodOwners } from './pod-owners.ts';
 
 /** The watch ends this long after the last request. */
 const lingerMs = 120_000;

@@ -1,17 +1,17 @@
 /** The policies have the form in which the API server returns them. */
 import { expect, it } from 'vitest';
-import { networkPolicyOf } from '../../watchers/network-policies.js';
-import { subjectId } from '../../core/causes/subject.js';
-import { toListedChange } from '../../past/changes/change-types.js';
-import { changesOfObject } from '../../past/changes/cluster-changes.js';
-import { GoodProbes } from '../../past/changes/good-probes.js';
-import { selectsAnyOf } from '../../past/changes/network-policies.js';
-import { wayBackOf } from '../../past/changes/way-back.js';
-import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
-import type { ClusterNetworkPolicy } from '../../platform/kubernetes/network-policies.js';
-import { changeOfReport } from '../../records/earlier-texts.js';
-import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
-import { NetworkPolicyChanges } from './network-policy-changes.js';
+import { networkPolicyOf } from '../../watchers/network-policies.ts';
+import { subjectId } from '../../core/causes/subject.ts';
+import { toListedChange } from '../../past/changes/change-types.ts';
+import { changesOfObject } from '../../past/changes/cluster-changes.ts';
+import { GoodProbes } from '../../past/changes/good-probes.ts';
+import { selectsAnyOf } from '../../past/changes/network-policies.ts';
+import { wayBackOf } from '../../past/changes/way-back.ts';
+import type { ClusterWorkload } from '../../platform/kubernetes/cluster.ts';
+import type { ClusterNetworkPolicy } from '../../platform/kubernetes/network-policies.ts';
+import { changeOfReport } from '../../records/earlier-texts.ts';
+import type { WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
+import { NetworkPolicyChanges } from './network-policy-changes.ts';
 
 const nowMs = 1_800_000_000_000;
 const workloads = ['shop/web', 'shop/db', 'blog/db'].map(

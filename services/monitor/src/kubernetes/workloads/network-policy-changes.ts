@@ -3,17 +3,17 @@
  * Policies add up, so deleting a policy may open a whole namespace, or may cut off the pods that the policy admits.
  */
 import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
-import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
+import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.ts';
 import {
   type ClusterNetworkPolicy,
   type LabelRequirement,
   selectsLabels,
   type TrafficRules,
-} from '../../platform/kubernetes/network-policies.js';
-import { type ChangeFacts, type FieldChange, noDetails } from '../../records/kubernetes/declared-change.js';
-import { reasonOfChange } from '../../records/kubernetes/report-texts.js';
-import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
-import { fieldChangeOf } from './declared-changes.js';
+} from '../../platform/kubernetes/network-policies.ts';
+import { type ChangeFacts, type FieldChange, noDetails } from '../../records/kubernetes/declared-change.ts';
+import { reasonOfChange } from '../../records/kubernetes/report-texts.ts';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
+import { fieldChangeOf } from './declared-changes.ts';
 
 /** An older policy that appears has only become visible, as when a right returns. The clocks of the machines differ. */
 const maxNewAgeMs = 10 * 60_000;

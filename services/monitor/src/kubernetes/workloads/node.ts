@@ -13,27 +13,27 @@
  * every node joins both into the map of the application, so that the deepest failing workload is the cause (calls.ts).
  */
 import { readBoolean, readDuration, readOneOf, readText, setting } from '@starling/runtime';
-import { labelKeysOf } from '../../core/policy/owner-selector.js';
-import type { Feature, RunningFeature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf } from '../../core/findings/finder.js';
-import { namedChangesOf } from '../../core/findings/named-changes.js';
-import { servicesOfFailingEntrances } from '../../records/entrances/agreed.js';
-import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
-import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
-import { ClusterWatcher } from '../common/cluster-watcher.js';
-import { clusterViewOf } from '../../records/kubernetes/reported-clusters.js';
-import type { WorkloadAccess } from '../../records/kubernetes/workload-types.js';
-import { readAccess, readCronJobFailures, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { selectionReports } from './watched-workloads.js';
+import { labelKeysOf } from '../../core/policy/owner-selector.ts';
+import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
+import { namedChangesOf } from '../../core/findings/named-changes.ts';
+import { servicesOfFailingEntrances } from '../../records/entrances/agreed.ts';
+import { applicationMapOf } from '../../records/kubernetes/pod-edges.ts';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
+import { ClusterWatcher } from '../common/cluster-watcher.ts';
+import { clusterViewOf } from '../../records/kubernetes/reported-clusters.ts';
+import type { WorkloadAccess } from '../../records/kubernetes/workload-types.ts';
+import { readAccess, readCronJobFailures, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { selectionReports } from './watched-workloads.ts';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
-import { maxReportedCronJobs } from './cron-jobs.js';
-import { workloadFindings, workloadGraph } from './findings.js';
-import { openChangeLog } from './lasting-changes.js';
-import { noPods, WorkloadListing } from './listing.js';
-import { WorkloadReporter } from './reporter.js';
-import { dnsCheck } from './services.js';
-import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.js';
+import { maxReportedCronJobs } from './cron-jobs.ts';
+import { workloadFindings, workloadGraph } from './findings.ts';
+import { openChangeLog } from './lasting-changes.ts';
+import { noPods, WorkloadListing } from './listing.ts';
+import { WorkloadReporter } from './reporter.ts';
+import { dnsCheck } from './services.ts';
+import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

@@ -1,7 +1,7 @@
 /** What is known of each reason why pods do not run, and the rules that decide where such a fault lies. */
-import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
-import type { WorkloadProblem } from '../../records/kubernetes/workload-types.js';
-import type { Obstacle } from '../../platform/kubernetes/pods.js';
+import type { ClusterWorkload } from '../../platform/kubernetes/cluster.ts';
+import type { WorkloadProblem } from '../../records/kubernetes/workload-types.ts';
+import type { Obstacle } from '../../platform/kubernetes/pods.ts';
 
 export type Reason = Obstacle | 'out-of-memory';
 

@@ -1,6 +1,6 @@
 /** Builds the answer about the pods of one workload, for the page of that workload. */
 import type { PodsResponse } from '@starling/contract';
-import type { Amounts, WorkloadPod } from '../../platform/kubernetes/pods.js';
+import type { Amounts, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 
 const maxPods = 200;
 

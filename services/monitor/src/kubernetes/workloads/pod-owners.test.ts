@@ -1,18 +1,18 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { Graph } from '../../core/causes/graph.js';
-import { groupFindings } from '../../core/causes/grouping.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { type FinderView, finderViewOf, runFinders } from '../../core/findings/finder.js';
-import type { ClusterWarning, WorkloadSnapshot, WorkloadWatch } from '../../platform/kubernetes/cluster.js';
-import { withOwners } from '../common/finding-owners.js';
-import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
-import type { WorkloadPod } from '../../platform/kubernetes/pods.js';
-import { fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { workloadFindings } from './findings.js';
-import { PodOwners } from './pod-owners.js';
-import { WorkloadReporter } from './reporter.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { Graph } from '../../core/causes/graph.ts';
+import { groupFindings } from '../../core/causes/grouping.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { type FinderView, finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import type { ClusterWarning, WorkloadSnapshot, WorkloadWatch } from '../../platform/kubernetes/cluster.ts';
+import { withOwners } from '../common/finding-owners.ts';
+import { applicationMapOf } from '../../records/kubernetes/pod-edges.ts';
+import type { WorkloadPod } from '../../platform/kubernetes/pods.ts';
+import { fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { workloadFindings } from './findings.ts';
+import { PodOwners } from './pod-owners.ts';
+import { WorkloadReporter } from './reporter.ts';
 
 const healthy: WorkloadPod = {
   name: 'shop/pg-1',

@@ -3,9 +3,9 @@
  * owner. Starling has no right to read custom resources, so the ReplicaSets or else the pods say how many pods are wanted.
  */
 import { groupBy } from '@starling/contract';
-import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
+import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import type { ClusterReplicaSet, ObjectReference, WorkloadPod } from '../../platform/kubernetes/pods.js';
+import type { ClusterReplicaSet, ObjectReference, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 
 /**
  * An operator replaces a pod by deleting it first. The owner keeps its last status for this time without a pod, so that a

@@ -1,19 +1,19 @@
 /** Runs on the elected watchers: turns the statuses of workloads and the warning events into reports. */
 import { groupBy } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { NamedChange } from '../../core/findings/named-changes.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { NamedChange } from '../../core/findings/named-changes.ts';
 import type {
   ClusterWarning,
   ClusterWorkload,
   WorkloadSnapshot,
   WorkloadWatch,
-} from '../../platform/kubernetes/cluster.js';
-import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
+} from '../../platform/kubernetes/cluster.ts';
+import type { ApplicationMap } from '../../records/kubernetes/pod-edges.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.js';
-import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.js';
-import type { Reporter, WatchRound } from '../common/cluster-watcher.js';
-import type { BlockedMachine, ClusterState, WorkloadProblem } from '../../records/kubernetes/workload-types.js';
+import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.ts';
+import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.ts';
+import type { Reporter, WatchRound } from '../common/cluster-watcher.ts';
+import type { BlockedMachine, ClusterState, WorkloadProblem } from '../../records/kubernetes/workload-types.ts';
 import {
   hasUrgentNews,
   readClusterState,
@@ -22,19 +22,19 @@ import {
   type WorkloadReport,
   workloadsKind,
   type WorkloadState,
-} from '../../records/kubernetes/workloads-record.js';
-import { SustainedSet } from '../../platform/sustained.js';
-import { ChangeLog } from './changes.js';
-import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
-import { DeclaredChanges } from './declared-changes.js';
-import { certainShare, WorkloadHistory } from './history.js';
-import { labelReports } from './labels.js';
-import { Lookups } from './lookups.js';
-import { NetworkPolicyChanges } from './network-policy-changes.js';
-import { type Hindrance, mainHindrance, placesOf, reasons } from './obstacles.js';
-import { type OwnedPods, PodOwners } from './pod-owners.js';
-import { RevisionLog } from './revisions.js';
-import { placements, ServiceReporter } from './services.js';
+} from '../../records/kubernetes/workloads-record.ts';
+import { SustainedSet } from '../../platform/sustained.ts';
+import { ChangeLog } from './changes.ts';
+import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.ts';
+import { DeclaredChanges } from './declared-changes.ts';
+import { certainShare, WorkloadHistory } from './history.ts';
+import { labelReports } from './labels.ts';
+import { Lookups } from './lookups.ts';
+import { NetworkPolicyChanges } from './network-policy-changes.ts';
+import { type Hindrance, mainHindrance, placesOf, reasons } from './obstacles.ts';
+import { type OwnedPods, PodOwners } from './pod-owners.ts';
+import { RevisionLog } from './revisions.ts';
+import { placements, ServiceReporter } from './services.ts';
 
 export interface ReporterOptions {
   readonly clock: FeatureContext['clock'];

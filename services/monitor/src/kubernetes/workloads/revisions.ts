@@ -3,16 +3,16 @@
  * template. A watcher does not know whether a site has worked. Every node compares these times with the probes instead.
  */
 import { groupBy } from '@starling/contract';
-import { isNeededForWayBack, type NamedChange } from '../../core/findings/named-changes.js';
-import { type ClusterWorkload, type Declaration, repositoryFieldOf } from '../../platform/kubernetes/cluster.js';
+import { isNeededForWayBack, type NamedChange } from '../../core/findings/named-changes.ts';
+import { type ClusterWorkload, type Declaration, repositoryFieldOf } from '../../platform/kubernetes/cluster.ts';
 import {
   type ChangeFacts,
   type FieldChange,
   noDetails,
   withinRecordLimits,
-} from '../../records/kubernetes/declared-change.js';
-import { readRevisions, reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
-import { differencesOf, originOf, undoOfRollout } from './declared-changes.js';
+} from '../../records/kubernetes/declared-change.ts';
+import { readRevisions, reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
+import { differencesOf, originOf, undoOfRollout } from './declared-changes.ts';
 
 export const revisionLimits = {
   /** A former revision is kept for this long, or while a finding names the change of its workload. */

@@ -3,12 +3,12 @@
  * trying a backend that its owner has removed. Only an entrance can say whether visitors are harmed. So the calls of routers
  * cause no finding, and no cause passes through a router from one site to another.
  */
-import type { FinderView } from '../../core/findings/finder.js';
-import { controllerServices } from '../../records/entrances/agreed.js';
-import { wakesBackend } from '../../records/entrances/declaration.js';
-import { controllerNames } from '../../records/entrances/unwatched.js';
-import { type ApplicationMap, applicationMapOf } from '../../records/kubernetes/pod-edges.js';
-import { reportedService } from '../../records/kubernetes/reported-clusters.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { controllerServices } from '../../records/entrances/agreed.ts';
+import { wakesBackend } from '../../records/entrances/declaration.ts';
+import { controllerNames } from '../../records/entrances/unwatched.ts';
+import { type ApplicationMap, applicationMapOf } from '../../records/kubernetes/pod-edges.ts';
+import { reportedService } from '../../records/kubernetes/reported-clusters.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const controllersOf = derived((view: FinderView): ReadonlySet<string> => {

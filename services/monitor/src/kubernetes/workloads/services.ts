@@ -1,14 +1,14 @@
 /** Runs on the elected watchers: reports which workloads are behind the Services in use, and why a Service has no server. */
-import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cluster.js';
-import { type ApplicationMap, maxListedPorts } from '../../records/kubernetes/pod-edges.js';
+import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cluster.ts';
+import { type ApplicationMap, maxListedPorts } from '../../records/kubernetes/pod-edges.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import { readTarget } from '../../platform/kubernetes/service-sets.js';
-import { scaledToZero } from '../../records/kubernetes/report-texts.js';
-import type { AwaitedService, ClusterState, ServiceFault } from '../../records/kubernetes/workload-types.js';
-import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
-import { SustainedSet } from '../../platform/sustained.js';
-import type { WorkloadHistory } from './history.js';
-import { isFailing } from '../../records/used-ports.js';
+import { readTarget } from '../../platform/kubernetes/service-sets.ts';
+import { scaledToZero } from '../../records/kubernetes/report-texts.ts';
+import type { AwaitedService, ClusterState, ServiceFault } from '../../records/kubernetes/workload-types.ts';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
+import { SustainedSet } from '../../platform/sustained.ts';
+import type { WorkloadHistory } from './history.ts';
+import { isFailing } from '../../records/used-ports.ts';
 
 /** Stands for the probes of cluster DNS among the names of checks, which contain no spaces. */
 export const dnsCheck = 'cluster DNS';

@@ -1,17 +1,17 @@
 /** Tells whether the watchers of a cluster would still report a fault of a workload or a Service. */
 import type { Finding } from '@starling/contract';
-import { parseSubject } from '../../core/causes/subject.js';
-import { workloadOf } from '../../core/incidents/outcome.js';
-import type { Verdict } from '../../core/incidents/problem.js';
-import type { FinderView } from '../../records/finder-view.js';
-import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import { type ReportedCluster, reportedClusters } from '../../records/kubernetes/reported-clusters.js';
+import { parseSubject } from '../../core/causes/subject.ts';
+import { workloadOf } from '../../core/incidents/outcome.ts';
+import type { Verdict } from '../../core/incidents/problem.ts';
+import type { FinderView } from '../../records/finder-view.ts';
+import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
+import { type ReportedCluster, reportedClusters } from '../../records/kubernetes/reported-clusters.ts';
 import {
   readNamespaceLists,
   reportOf,
   type WorkloadReport,
   workloadsKind,
-} from '../../records/kubernetes/workloads-record.js';
+} from '../../records/kubernetes/workloads-record.ts';
 
 type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
 

@@ -1,27 +1,27 @@
 /** The pure rules. test/fleet/kubernetes.test.ts has whole incidents. */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { type FinderView, finderViewOf } from '../../core/findings/finder.js';
+import { type FinderView, finderViewOf } from '../../core/findings/finder.ts';
 import type {
   ClusterWarning,
   ClusterWorkload,
   WorkloadSnapshot,
   WorkloadWatch,
-} from '../../platform/kubernetes/cluster.js';
-import { agreeOnReports } from '../../records/kubernetes/agreement.js';
-import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
+} from '../../platform/kubernetes/cluster.ts';
+import { agreeOnReports } from '../../records/kubernetes/agreement.ts';
+import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import { clusterViewOf } from '../../records/kubernetes/reported-clusters.js';
-import type { CronJobFailure } from '../../records/kubernetes/workload-types.js';
-import { fact, readClusterState, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
-import { workloadFindings } from './findings.js';
-import { WorkloadHistory } from './history.js';
-import { hasOwnFault, placesOf } from './obstacles.js';
-import { WorkloadReporter } from './reporter.js';
-import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.js';
-import type { Obstacle } from '../../platform/kubernetes/pods.js';
+import { clusterViewOf } from '../../records/kubernetes/reported-clusters.ts';
+import type { CronJobFailure } from '../../records/kubernetes/workload-types.ts';
+import { fact, readClusterState, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.ts';
+import { workloadFindings } from './findings.ts';
+import { WorkloadHistory } from './history.ts';
+import { hasOwnFault, placesOf } from './obstacles.ts';
+import { WorkloadReporter } from './reporter.ts';
+import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.ts';
+import type { Obstacle } from '../../platform/kubernetes/pods.ts';
 
 const healthy: ClusterWorkload = {
   name: '',

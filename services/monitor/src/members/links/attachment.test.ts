@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { attachmentOf } from './attachment.js';
-import { linksKind, noLinks } from './record.js';
+import { attachmentOf } from './attachment.ts';
+import { linksKind, noLinks } from './record.ts';
 
 it('a node counts its TCP connections, and its connections that leave its cluster', () => {
   const member = (id: string, cluster: string) => ({ id, labels: { zone: id, 'k8s.cluster.name': cluster } });

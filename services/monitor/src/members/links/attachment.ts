@@ -1,6 +1,6 @@
 /** Describes how a node is attached to the network, for the graph of the web UI. The description names no peer. */
 import { kubernetesClusterOf, type Peer, zoneOf } from '@starling/contract';
-import type { Attachment } from './record.js';
+import type { Attachment } from './record.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

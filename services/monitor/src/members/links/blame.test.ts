@@ -1,13 +1,13 @@
 import { type Finding, headlineOf, type NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { findingsOf } from '../../status-findings.js';
-import { blame, type Reporter } from './blame.js';
-import { mergeLostPlaces } from '../presence/lost-places.js';
-import { meshFindings } from './findings.js';
-import { overviewOf } from './overview.js';
-import { type LinkFault, noLinks } from './record.js';
-import { Verdicts } from './verdicts.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { findingsOf } from '../../status-findings.ts';
+import { blame, type Reporter } from './blame.ts';
+import { mergeLostPlaces } from '../presence/lost-places.ts';
+import { meshFindings } from './findings.ts';
+import { overviewOf } from './overview.ts';
+import { type LinkFault, noLinks } from './record.ts';
+import { Verdicts } from './verdicts.ts';
 
 const asOf = { node: 'host-1', name: 'host-1', time: '2027-01-01T00:00:00.000Z' } as Parameters<
   typeof findingsOf

@@ -5,7 +5,7 @@
  */
 import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type Fault, faults, type LinkFault, linkLimits, type LinkReport } from './record.js';
+import { type Fault, faults, type LinkFault, linkLimits, type LinkReport } from './record.ts';
 
 /** A live node, together with its published measurements of its network links. */
 export interface Reporter {

@@ -3,8 +3,8 @@
  * processes can only make a round trip longer.
  */
 import { hourMs } from '@starling/contract';
-import { acceptedAfterMs } from '../../platform/learning.js';
-import type { LinkFault } from './record.js';
+import { acceptedAfterMs } from '../../platform/learning.ts';
+import type { LinkFault } from './record.ts';
 
 /** A new link is measured more often until it has this many samples, in order to learn its usual round-trip time. */
 const firstSamples = 8;

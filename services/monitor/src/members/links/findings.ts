@@ -1,11 +1,11 @@
 /** Words the located network faults as findings. */
 import { compareNames, type Finding, happened, listOf, unableTo } from '@starling/contract';
-import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import type { Testimony } from './blame.js';
-import type { Fault } from './record.js';
-import { medianOf } from '../../platform/statistics.js';
-import type { SettledVerdict } from './verdicts.js';
+import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import type { Testimony } from './blame.ts';
+import type { Fault } from './record.ts';
+import { medianOf } from '../../platform/statistics.ts';
+import type { SettledVerdict } from './verdicts.ts';
 
 type Wording = Pick<FindingDraft, 'text' | 'statement' | 'phrases' | 'evidence'>;
 

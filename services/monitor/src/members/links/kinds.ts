@@ -2,7 +2,7 @@
  * The kinds of findings about the network: loss, delay, unreachable peers and MTU. Their rules are evaluated for each
  * link (docs/detect/links.md).
  */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const meshKinds: FindingKinds = {
   'network-loss': {

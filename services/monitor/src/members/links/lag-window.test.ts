@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lagLevelOf, LagWindow } from './lag-window.js';
+import { lagLevelOf, LagWindow } from './lag-window.ts';
 
 /** Returns the measured event loop lag after a calm minute and then 15 s of timers that are late by the given times. */
 function lagAfter(latenessMs: readonly number[], utilization: number): number {

@@ -2,8 +2,8 @@
  * Measures this process's recent event loop lag. A slow process makes the network look slow, to itself and to its
  * peers.
  */
-import { linkLimits } from './record.js';
-import { quantileOf } from '../../platform/statistics.js';
+import { linkLimits } from './record.ts';
+import { quantileOf } from '../../platform/statistics.ts';
 
 /**
  * Above this event loop utilization, the process counts as overloaded: packets wait longer than its timer lag suggests.

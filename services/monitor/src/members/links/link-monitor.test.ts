@@ -1,7 +1,7 @@
 import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
 import { describe, expect, it } from 'vitest';
-import { LinkMonitor, monitorLimits, type Thresholds } from './link-monitor.js';
-import { linksKind, noLinks } from './record.js';
+import { LinkMonitor, monitorLimits, type Thresholds } from './link-monitor.ts';
+import { linksKind, noLinks } from './record.ts';
 
 /** Creates a link monitor with one peer, named `peer`, and a fake network path that the test can degrade. */
 function setUp(given: Partial<Thresholds> = {}) {

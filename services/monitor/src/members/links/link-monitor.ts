@@ -1,12 +1,12 @@
 /** Measures loss, delay, reachability and MTU on the network paths to this node's current and former peers. */
 import type { Address, ConnectionId, NodeId } from '@starling/gossip';
-import { DelayWindow } from './delay-window.js';
-import type { Links } from '../../core/feature/links.js';
-import { isSuspicious, LossWindow, ratioOf, sumOf } from './loss-window.js';
-import { ReachCheck } from './reach-check.js';
-import { type FaultyLink, faults, linkLimits, type LinkReport, type LinkTotals } from './record.js';
-import { SizeCheck } from './size-check.js';
-import { medianOf } from '../../platform/statistics.js';
+import { DelayWindow } from './delay-window.ts';
+import type { Links } from '../../core/feature/links.ts';
+import { isSuspicious, LossWindow, ratioOf, sumOf } from './loss-window.ts';
+import { ReachCheck } from './reach-check.ts';
+import { type FaultyLink, faults, linkLimits, type LinkReport, type LinkTotals } from './record.ts';
+import { SizeCheck } from './size-check.ts';
+import { medianOf } from '../../platform/statistics.ts';
 
 /** The thresholds of the network rules. A field is null or false if its rule is switched off. */
 export interface Thresholds {

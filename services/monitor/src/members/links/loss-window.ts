@@ -4,7 +4,7 @@
  * good again.
  */
 import type { LossReading, PacketCount } from '@starling/runtime';
-import type { LinkFault } from './record.js';
+import type { LinkFault } from './record.ts';
 
 /**
  * How many pings are sent in each direction to measure packet loss once. Two measurements of this size are enough to

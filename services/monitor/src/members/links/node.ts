@@ -19,18 +19,18 @@ import {
   untilTickMs,
 } from '@starling/gossip';
 import { readDuration, setting, type Task } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../../core/feature/feature.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/feature/needs.js';
-import { attachmentOf } from './attachment.js';
-import { blame, type Reporter } from './blame.js';
-import { isNetworkFinding, meshFindings, pairGraph } from './findings.js';
-import { lagLevelOf, LagWindow } from './lag-window.js';
-import { burstsPerWindow, LinkMonitor, type Thresholds, ticksPerWindow } from './link-monitor.js';
-import { overviewOf } from './overview.js';
-import { type LinkReport, linksKind, type LinkTotals, noLinks, shortZoneOf } from './record.js';
-import { mtuSuspicion } from './size-check.js';
-import { Verdicts } from './verdicts.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { attachmentOf } from './attachment.ts';
+import { blame, type Reporter } from './blame.ts';
+import { isNetworkFinding, meshFindings, pairGraph } from './findings.ts';
+import { lagLevelOf, LagWindow } from './lag-window.ts';
+import { burstsPerWindow, LinkMonitor, type Thresholds, ticksPerWindow } from './link-monitor.ts';
+import { overviewOf } from './overview.ts';
+import { type LinkReport, linksKind, type LinkTotals, noLinks, shortZoneOf } from './record.ts';
+import { mtuSuspicion } from './size-check.ts';
+import { Verdicts } from './verdicts.ts';
 
 const settings = {
   networkWindowMs: setting(

@@ -1,10 +1,10 @@
 import { type Finding, headlineOf, type NodeStatus, sortFindings } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { sidesOf } from '../../../../gateway/src/sides.js';
-import { completeFinding, finderViewOf } from '../../core/findings/finder.js';
-import { findingsOf } from '../../status-findings.js';
-import { mergeLostPlaces } from '../presence/lost-places.js';
-import { withOtherSides } from './other-sides.js';
+import { sidesOf } from '../../../../gateway/src/sides.ts';
+import { completeFinding, finderViewOf } from '../../core/findings/finder.ts';
+import { findingsOf } from '../../status-findings.ts';
+import { mergeLostPlaces } from '../presence/lost-places.ts';
+import { withOtherSides } from './other-sides.ts';
 
 const splitAt = '2026-12-22T14:00:00Z';
 const full = { id: 'filesystem-full:/', severity: 'critical', since: splitAt, text: '/ is 99.0 % full' };

@@ -11,8 +11,8 @@ import {
   listOf,
   type NodeStatus,
 } from '@starling/contract';
-import { kindOf, isAbsence } from '../../core/findings/finding-kinds.js';
-import { finderViewOf, type NetworkSnapshot, withText } from '../../core/findings/finder.js';
+import { kindOf, isAbsence } from '../../core/findings/finding-kinds.ts';
+import { finderViewOf, type NetworkSnapshot, withText } from '../../core/findings/finder.ts';
 
 type Side = NonNullable<Disagreement['sides']>[number];
 

@@ -1,8 +1,8 @@
 /** Summarizes packet loss and round-trip times for the whole network, from the link reports of all nodes. */
 import { groupBy, type NetworkResponse, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type FaultyLink, type LinkReport, shortZoneOf } from './record.js';
-import { medianOf } from '../../platform/statistics.js';
+import { type FaultyLink, type LinkReport, shortZoneOf } from './record.ts';
+import { medianOf } from '../../platform/statistics.ts';
 
 type Overview = Pick<NetworkResponse, 'nodes' | 'zones' | 'badLinks'>;
 

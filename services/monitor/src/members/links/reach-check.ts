@@ -4,7 +4,7 @@
  */
 import type { Address } from '@starling/gossip';
 import type { ProbeResult } from '@starling/runtime';
-import type { Links } from '../../core/feature/links.js';
+import type { Links } from '../../core/feature/links.ts';
 
 /** A peer counts as unreachable after this many failed probes in a row. Each probe sends six packets. */
 const minFailures = 3;

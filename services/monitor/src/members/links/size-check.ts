@@ -4,8 +4,8 @@
  */
 import type { Address, NodeId } from '@starling/gossip';
 import type { ProbeResult } from '@starling/runtime';
-import type { Links } from '../../core/feature/links.js';
-import type { LinkReport } from './record.js';
+import type { Links } from '../../core/feature/links.ts';
+import type { LinkReport } from './record.ts';
 
 const minFailures = 3;
 /**

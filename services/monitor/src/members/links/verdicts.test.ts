@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Verdict } from './blame.js';
-import { Verdicts } from './verdicts.js';
+import type { Verdict } from './blame.ts';
+import { Verdicts } from './verdicts.ts';
 
 it('blames a pair for the MTU only after the other peers have had time to probe, however short the window is', () => {
   const pair: Verdict = { fault: 'mtu', place: { type: 'pair', names: ['a', 'b'] }, evidence: [] };

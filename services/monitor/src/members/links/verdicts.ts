@@ -5,7 +5,7 @@
  * in one step, so that the tracker sees the fault continue.
  */
 import type { Now } from '@starling/gossip';
-import { isCauseOf, type Verdict } from './blame.js';
+import { isCauseOf, type Verdict } from './blame.ts';
 
 export interface SettledVerdict extends Verdict {
   /** Identifies the network fault by its type and location. Every node computes the same id. */

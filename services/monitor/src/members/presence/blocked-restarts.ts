@@ -7,9 +7,9 @@
  * A node that is absent stays in the incident, because the restart may have happened. An untrusted node does not.
  */
 import { type Finding, groupBy } from '@starling/contract';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
-import { statementOfRule } from '../../core/rules/findings.js';
-import { namesOf, reportsOf, type RuleReport } from './rule-reports.js';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
+import { statementOfRule } from '../../core/rules/findings.ts';
+import { namesOf, reportsOf, type RuleReport } from './rule-reports.ts';
 
 const rule = 'restart-blocked';
 

@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
-import { membershipFindings } from './findings.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.ts';
+import { membershipFindings } from './findings.ts';
 
 const time = '2026-12-22T14:00:00.000Z';
 const nodes = [

@@ -2,8 +2,8 @@
  * The findings of a node that has just started and is still downloading the state of a large network (PROTOCOL 9.8).
  */
 import { type Finding, formatCount, inState } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 export function catchingUpFindings({ asOf, nodes, nameOf }: FinderView): FindingDraft[] {
   if (asOf.catchingUpSince === undefined) return [];

@@ -1,9 +1,9 @@
 import type { NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { cutOffFindings } from './cut-off.js';
-import { OutageCounter } from './outage-counter.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { cutOffFindings } from './cut-off.ts';
+import { OutageCounter } from './outage-counter.ts';
 
 /** Returns the sentence of `vps` after it has lost peers in these zones and with these addresses. */
 function sentenceAfterLosing(peers: readonly { zone?: string; address?: string }[], labels = {}): string | undefined {

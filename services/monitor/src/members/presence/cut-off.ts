@@ -20,10 +20,10 @@ import {
   placesOf,
   type Statement,
 } from '@starling/contract';
-import { type GraphPart, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { type GraphPart, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import { quietIf } from '../../core/findings/quiet.js';
+import { quietIf } from '../../core/findings/quiet.ts';
 import { foreignRootRefusal } from '@starling/telemetry/members/refusals';
 
 /** What only the connections of this node tell about the loss of its peers. */

@@ -6,10 +6,10 @@
  * As in failed-renewals.ts, the incident keeps its key after the expiry, when each node notifies alone.
  */
 import { type Finding, formatTimestamp, groupBy } from '@starling/contract';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
-import type { ExpiryFacts } from '../../core/rules/certificates.js';
-import { expiryRule, withoutOwnExpiries } from './failed-renewals.js';
-import { namesOf, reportsOf, type RuleReport } from './rule-reports.js';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
+import type { ExpiryFacts } from '../../core/rules/certificates.ts';
+import { expiryRule, withoutOwnExpiries } from './failed-renewals.ts';
+import { namesOf, reportsOf, type RuleReport } from './rule-reports.ts';
 
 export function withEndingAuthorities(
   findings: readonly Finding[],

@@ -8,10 +8,10 @@
  * would send messages of its own.
  */
 import type { Finding, NodeStatus } from '@starling/contract';
-import { subjectId } from '../../core/causes/subject.js';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
-import type { ExpiryFacts } from '../../core/rules/certificates.js';
-import { namesOf, reportsOf, type RuleReport } from './rule-reports.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
+import type { ExpiryFacts } from '../../core/rules/certificates.ts';
+import { namesOf, reportsOf, type RuleReport } from './rule-reports.ts';
 
 export const expiryRule = 'certificate-expiring';
 const expiryCauses: ReadonlySet<string> = new Set([expiryRule, 'certificate-expired', 'own-certificate-expired']);

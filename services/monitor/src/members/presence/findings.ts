@@ -14,13 +14,13 @@ import {
   type Statement,
   timeless,
 } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { subjectId } from '../../core/causes/subject.js';
-import { togetherMs } from '../../core/findings/began-together.js';
-import { cutOffFindings, unexplained } from './cut-off.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { subjectId } from '../../core/causes/subject.ts';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import { cutOffFindings, unexplained } from './cut-off.ts';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import { type Quiet, quietIf, withQuietIf } from '../../core/findings/quiet.js';
-import { isShutOut } from '../../records/expired-certificates.js';
+import { type Quiet, quietIf, withQuietIf } from '../../core/findings/quiet.ts';
+import { isShutOut } from '../../records/expired-certificates.ts';
 
 type Details = Pick<FindingDraft, 'severity' | 'text' | 'statement' | 'id' | 'since' | 'evidence'> & Quiet;
 

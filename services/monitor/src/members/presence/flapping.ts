@@ -4,12 +4,12 @@
  * about the flapping replaces the repeated "missing" findings.
  */
 import { listOf, type NodeStatus, timeless } from '@starling/contract';
-import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { quietIf } from '../../core/findings/quiet.js';
-import { isShutOut } from '../../records/expired-certificates.js';
+import { quietIf } from '../../core/findings/quiet.ts';
+import { isShutOut } from '../../records/expired-certificates.ts';
 
 /** A series of outages, in which a node lost all its peers again and again within minutes. */
 export interface Outages {

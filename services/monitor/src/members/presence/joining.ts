@@ -1,7 +1,7 @@
 /** Notes about the way into the network: a node that waits for its first peer, and a network that has lost its seeds. */
 import { inState } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 /** A seed may be away for this long without a note, which is longer than a reboot. */
 const seedGraceMs = 300_000;

@@ -1,7 +1,7 @@
 /**
  * The kinds of findings about the nodes themselves: missing, cut off, wrong clock, duplicate name or key, and so on.
  */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const membershipKinds: FindingKinds = {
   missing: {

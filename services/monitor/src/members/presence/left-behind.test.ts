@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.js';
-import { noOutages } from './flapping.js';
-import { leftBehindFindings } from './left-behind.js';
+import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.ts';
+import { noOutages } from './flapping.ts';
+import { leftBehindFindings } from './left-behind.ts';
 
 /** Returns the findings of a new node whose other members list one machine under these names. */
 function findingsWith(namesByMember: Record<string, string[]>) {

@@ -9,11 +9,11 @@
 import { type Finding, groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
 import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
-import { completeFinding, type FinderView } from '../../core/findings/finder.js';
-import type { NodeServices } from '../../core/feature/needs.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
-import { untrustedDraftOf } from './findings.js';
-import { type LeftBehind, outagesKind } from './flapping.js';
+import { completeFinding, type FinderView } from '../../core/findings/finder.ts';
+import type { NodeServices } from '../../core/feature/needs.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
+import { untrustedDraftOf } from './findings.ts';
+import { type LeftBehind, outagesKind } from './flapping.ts';
 
 /** Returns the untrusted machines whose absence is an alert on this node. */
 export function leftBehindOf(network: KnownNetwork, shutdownGraceMs: number): LeftBehind[] {

@@ -8,8 +8,8 @@
  */
 import type { Address, ConnectionId, EngineEvent, NodeId } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { Needs } from '../../core/feature/needs.js';
-import { isSilent, type ListeningPeer, listeningLimits, listeningPeersKind } from '../../records/stalls.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { isSilent, type ListeningPeer, listeningLimits, listeningPeersKind } from '../../records/stalls.ts';
 
 interface LostPeerWatch {
   readonly onEvent: (event: EngineEvent) => void;

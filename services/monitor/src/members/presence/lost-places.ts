@@ -19,13 +19,13 @@ import {
   placesOf,
 } from '@starling/contract';
 import { type NodeId, truncateText } from '@starling/gossip/format';
-import { hostOfReplica } from '../../core/causes/replica-hosts.js';
-import { placeSubjectOf } from '../../core/causes/subject.js';
+import { hostOfReplica } from '../../core/causes/replica-hosts.ts';
+import { placeSubjectOf } from '../../core/causes/subject.ts';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { type FinderView, type FindingDraft, runFinders } from '../../core/findings/finder.js';
-import { problemLimits } from '../../core/incidents/problem.js';
-import { isShutOut } from '../../records/expired-certificates.js';
+import { type FinderView, type FindingDraft, runFinders } from '../../core/findings/finder.ts';
+import { problemLimits } from '../../core/incidents/problem.ts';
+import { isShutOut } from '../../records/expired-certificates.ts';
 
 const maxNameBytes = 63;
 /** A machine that fell silent this long before the rest of its place has a fault of its own. */

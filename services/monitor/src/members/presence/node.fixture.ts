@@ -1,8 +1,8 @@
 /** Starts the membership feature of a node without a policy. */
-import { contextOf, type ContextParts } from '../../core/feature/context.fixture.js';
-import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.js';
-import type { RunningFeature } from '../../core/feature/feature.js';
-import { membershipFeature } from './node.js';
+import { contextOf, type ContextParts } from '../../core/feature/context.fixture.ts';
+import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.ts';
+import type { RunningFeature } from '../../core/feature/feature.ts';
+import { membershipFeature } from './node.ts';
 
 export async function startMembership(parts: Omit<ContextParts<never>, 'settings'>): Promise<RunningFeature> {
   return membershipFeature.start({

@@ -1,8 +1,8 @@
 import type { EngineEvent, RejectionReason } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { startMembership } from './node.fixture.js';
-import { finderViewOf } from '../../core/findings/finder.js';
-import { rejectionMemoryMs } from './rejections.js';
+import { startMembership } from './node.fixture.ts';
+import { finderViewOf } from '../../core/findings/finder.ts';
+import { rejectionMemoryMs } from './rejections.ts';
 
 it('rejections that a healthy network never has are a finding until ten minutes after the last one', async () => {
   const now = { monotonicMs: 0, wallMs: Date.UTC(2026, 0, 1) };

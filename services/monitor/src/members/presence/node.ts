@@ -10,37 +10,37 @@
  * only through the others (relays.ts).
  */
 import type { RejectionReason } from '@starling/gossip';
-import type { Feature } from '../../core/feature/feature.js';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { type ExpiryFacts, expiryFactsOf, renewalSettings } from '../../core/rules/certificates.js';
-import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
+import type { Feature } from '../../core/feature/feature.ts';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { type ExpiryFacts, expiryFactsOf, renewalSettings } from '../../core/rules/certificates.ts';
+import { daemonSetSettings } from '../../platform/kubernetes/settings.ts';
 import { graceSettings } from '@starling/telemetry/machine/settings';
-import { notificationsKind } from '../../records/notification-records.js';
-import { listeningPeersKind, recentStalls, stallsKind } from '../../records/stalls.js';
-import { withBlockedRestarts } from './blocked-restarts.js';
-import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
-import { cutOffGraph } from './cut-off.js';
-import { withEndingAuthorities } from './ending-authorities.js';
+import { notificationsKind } from '../../records/notification-records.ts';
+import { listeningPeersKind, recentStalls, stallsKind } from '../../records/stalls.ts';
+import { withBlockedRestarts } from './blocked-restarts.ts';
+import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.ts';
+import { cutOffGraph } from './cut-off.ts';
+import { withEndingAuthorities } from './ending-authorities.ts';
 import { announceEphemeral, ephemeralSettings } from '@starling/telemetry/members/ephemeral/node';
-import { withFailedRenewals, withoutUnreadyNodes } from './failed-renewals.js';
-import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.js';
-import { flappingFindings, flappingGraph, type LeftBehind, noOutages, outagesKind } from './flapping.js';
-import { joiningFindings } from './joining.js';
-import { leftBehindFindings, leftBehindOf } from './left-behind.js';
-import { watchLostPeers } from './listening-peers.js';
-import { lostPlaceFindings, nodesOf, ReturningPlaces, withLargestPlaces } from './lost-places.js';
-import { OutageCounter } from './outage-counter.js';
-import { OverBudgetPrograms } from './over-budget.js';
-import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.js';
-import { isExplainedByOverload, overloadFindings, overloadGraph, withOverloadSymptoms } from './overload.js';
+import { withFailedRenewals, withoutUnreadyNodes } from './failed-renewals.ts';
+import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.ts';
+import { flappingFindings, flappingGraph, type LeftBehind, noOutages, outagesKind } from './flapping.ts';
+import { joiningFindings } from './joining.ts';
+import { leftBehindFindings, leftBehindOf } from './left-behind.ts';
+import { watchLostPeers } from './listening-peers.ts';
+import { lostPlaceFindings, nodesOf, ReturningPlaces, withLargestPlaces } from './lost-places.ts';
+import { OutageCounter } from './outage-counter.ts';
+import { OverBudgetPrograms } from './over-budget.ts';
+import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.ts';
+import { isExplainedByOverload, overloadFindings, overloadGraph, withOverloadSymptoms } from './overload.ts';
 import { describeRefusal } from '@starling/telemetry/members/refusals';
-import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
-import { Relays } from './relays.js';
-import { sharedNameReadings } from './shared-name.js';
-import { watchStalls } from './stall-watch.js';
-import { forgetVanishedMachines } from './vanished-machines.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
+import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.ts';
+import { Relays } from './relays.ts';
+import { sharedNameReadings } from './shared-name.ts';
+import { watchStalls } from './stall-watch.ts';
+import { forgetVanishedMachines } from './vanished-machines.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
 
 const settings = {
   ...daemonSetSettings,

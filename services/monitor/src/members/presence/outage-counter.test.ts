@@ -1,6 +1,6 @@
 import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { OutageCounter } from './outage-counter.js';
+import { OutageCounter } from './outage-counter.ts';
 
 /** Loses the only peer for five seconds, and returns the published count of outages. */
 function losePeer(counter: OutageCounter, atMs: number): number | undefined {

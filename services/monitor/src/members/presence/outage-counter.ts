@@ -1,7 +1,7 @@
 /** Counts how often this node lost all its peers by a fault of its own connection. */
 import type { Address, EngineEvent, NodeId, Now } from '@starling/gossip';
-import { togetherMs } from '../../core/findings/began-together.js';
-import { flappingLimits, noOutages, type Outages } from './flapping.js';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import { flappingLimits, noOutages, type Outages } from './flapping.ts';
 
 interface Outage {
   readonly since: Now;

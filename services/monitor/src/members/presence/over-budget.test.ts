@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OverBudgetPrograms } from './over-budget.js';
+import { OverBudgetPrograms } from './over-budget.ts';
 
 it('a program is named from its first report until a minute after its last report', () => {
   const programs = new OverBudgetPrograms();

@@ -1,7 +1,7 @@
 /** Names the programs that send more than their share of the budget of all programs (PROTOCOL 5.16). */
 import { BoundedMap, type EngineEvent, limits, type NodeId, type Now } from '@starling/gossip';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 /** The engine repeats its report while the program continues. The finding outlasts a few missing reports. */
 const memoryMs = 6 * limits.overBudgetMs;

@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { completeFinding, type FinderView, finderViewOf } from '../../core/findings/finder.js';
-import { stallsKind } from '../../records/stalls.js';
-import { overloadFindings, withOverloadSymptoms } from './overload.js';
+import { completeFinding, type FinderView, finderViewOf } from '../../core/findings/finder.ts';
+import { stallsKind } from '../../records/stalls.ts';
+import { overloadFindings, withOverloadSymptoms } from './overload.ts';
 
 const nowMs = Date.UTC(2027, 0, 1);
 

@@ -4,11 +4,11 @@
  * finding about the overload inhibits these symptoms.
  */
 import { factsOf, type Finding, formatSpan, inState } from '@starling/contract';
-import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
-import { flappingLimits } from './flapping.js';
-import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
+import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../records/stalls.ts';
+import { flappingLimits } from './flapping.ts';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.ts';
 
 const overload = {
   /** Two stalls are no overload, because a hypervisor pauses a machine to take a snapshot, and again to delete it. */

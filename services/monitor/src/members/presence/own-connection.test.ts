@@ -1,16 +1,16 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { withoutInhibited } from '../../../../../test/support/findings.js';
-import type { RunningFeature } from '../../core/feature/feature.js';
-import { startMembership } from './node.fixture.js';
-import { finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { Graph } from '../../core/causes/graph.js';
-import { groupFindings } from '../../core/causes/grouping.js';
-import type { Stall } from '../../records/stalls.js';
-import { membershipFindings } from './findings.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { flappingFindings, flappingGraph, noOutages, type Outages, outagesKind } from './flapping.js';
+import { withoutInhibited } from '../../../../../test/support/findings.ts';
+import type { RunningFeature } from '../../core/feature/feature.ts';
+import { startMembership } from './node.fixture.ts';
+import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { Graph } from '../../core/causes/graph.ts';
+import { groupFindings } from '../../core/causes/grouping.ts';
+import type { Stall } from '../../records/stalls.ts';
+import { membershipFindings } from './findings.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { flappingFindings, flappingGraph, noOutages, type Outages, outagesKind } from './flapping.ts';
 
 /** Starts the membership feature of a node `host` in virtual time. Its only peers are `a` and `b`. */
 async function startHost() {

@@ -4,8 +4,8 @@
  *     the certificate of Starling on web-1 has expired: the node watches and notifies alone, and cannot see web-2
  */
 import { type Finding, isExpected, listOf } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { ownExpiryOf } from '../../records/expired-certificates.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { ownExpiryOf } from '../../records/expired-certificates.ts';
 
 /** After a renewal, the node dials again within a minute. Until this time has passed, it is not called cut off. */
 export const reconnectMs = 120_000;

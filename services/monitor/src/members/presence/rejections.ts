@@ -1,7 +1,7 @@
 /** What each reason for rejecting a record means, and what to do: docs/PROTOCOL.md section 5, docs/alerts.md. */
 import type { RejectionReason } from '@starling/gossip/format';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 export interface RejectionAdvice {
   /**

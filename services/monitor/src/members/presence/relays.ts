@@ -8,14 +8,14 @@
  */
 import { type Finding, type NodeStatus, placesOf } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
-import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.js';
+import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.ts';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { isAbsence } from '../../core/findings/finding-kinds.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { problemLimits } from '../../core/incidents/problem.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
-import { nodesOf } from './lost-places.js';
+import { isAbsence } from '../../core/findings/finding-kinds.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { problemLimits } from '../../core/incidents/problem.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
+import { nodesOf } from './lost-places.ts';
 
 const relayLimits = {
   /** A calm node publishes once a minute, so the last records of two nodes that fall silent together lie this far apart. */

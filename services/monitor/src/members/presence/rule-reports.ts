@@ -1,9 +1,9 @@
 /** Collects the nodes on which a rule fires, so that one finding about their common cause can replace their own findings. */
 import { isExpected, listOf, type NodeStatus, startMsOf } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { conditionFactsKind, namedFactsOf } from '../../core/rules/facts.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { conditionFactsKind, namedFactsOf } from '../../core/rules/facts.ts';
 import type { NamedFacts } from '@starling/telemetry/records/conditions';
-import { ownExpiryOf } from '../../records/expired-certificates.js';
+import { ownExpiryOf } from '../../records/expired-certificates.ts';
 
 export interface RuleReport {
   readonly node: NodeStatus;

@@ -1,9 +1,9 @@
 import { TaskGroup } from '@starling/runtime';
 import { expect, it } from 'vitest';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import type { Stall } from '../../records/stalls.js';
-import { watchStalls } from './stall-watch.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import type { Stall } from '../../records/stalls.ts';
+import { watchStalls } from './stall-watch.ts';
 
 async function start(time: VirtualTime, disk: MemoryDirectory, isSlowed = false) {
   const urgencies: unknown[] = [];

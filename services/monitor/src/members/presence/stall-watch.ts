@@ -1,9 +1,9 @@
 /** Publishes the stalls of this node's process. */
 import { limits } from '@starling/gossip';
 import type { LostTime } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
+import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.ts';
 
 /**
  * Short stalls that add up to `minLostMs` within the window are published as one stall, with the length of the longest. An

@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { withQuietIf } from '../../core/findings/quiet.js';
-import { findForgettableMachines } from './vanished-machines.js';
+import { withQuietIf } from '../../core/findings/quiet.ts';
+import { findForgettableMachines } from './vanished-machines.ts';
 
 const since = '2027-01-01T00:00:00.000Z';
 const dayLaterMs = Date.parse('2027-01-02T00:00:00.000Z');

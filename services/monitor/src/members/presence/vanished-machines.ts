@@ -4,7 +4,7 @@
  */
 import { type Finding, startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { Needs } from '../../core/feature/needs.js';
+import type { Needs } from '../../core/feature/needs.ts';
 
 const keptForMs = 24 * 3_600_000;
 const checkIntervalMs = 30 * 60_000;

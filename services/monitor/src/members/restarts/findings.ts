@@ -8,9 +8,9 @@ import {
   nounOfMembers,
   startMsOf,
 } from '@starling/contract';
-import { isAbsence } from '../../core/findings/finding-kinds.js';
-import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
-import { findRestartLoop } from '../../core/findings/restart-loop.js';
+import { isAbsence } from '../../core/findings/finding-kinds.ts';
+import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.ts';
+import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 import { describeRestart, type Restart, restartsKind } from '@starling/telemetry/records/restarts';
 
 const minuteMs = 60_000;

@@ -1,5 +1,5 @@
 /** The kind of finding that reports a node in a crash loop. */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const restartKinds: FindingKinds = {
   'crash-loop': {

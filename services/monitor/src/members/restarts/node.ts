@@ -9,12 +9,12 @@
  * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
  */
 import type { Finding } from '@starling/contract';
-import { isAbsence } from '../../core/findings/finding-kinds.js';
+import { isAbsence } from '../../core/findings/finding-kinds.ts';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Provider } from '../../core/feature/feature.js';
-import { crashLoopFindings, withReasonOfReturn } from './findings.js';
+import type { Provider } from '../../core/feature/feature.ts';
+import { crashLoopFindings, withReasonOfReturn } from './findings.ts';
 import { restartsKind } from '@starling/telemetry/records/restarts';
-import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
+import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 interface Offers {

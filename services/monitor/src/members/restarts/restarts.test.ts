@@ -1,13 +1,13 @@
 import type { NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { withoutInhibited } from '../../../../../test/support/findings.js';
-import { finderViewOf, runFinders } from '../../core/findings/finder.js';
-import { membershipFindings } from '../presence/findings.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { withoutInhibited } from '../../../../../test/support/findings.ts';
+import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
+import { membershipFindings } from '../presence/findings.ts';
 import { parseState } from '@starling/telemetry/feature/state';
-import { crashLoopFindings, withReasonOfReturn } from './findings.js';
+import { crashLoopFindings, withReasonOfReturn } from './findings.ts';
 import { maxRestarts, type Restart } from '@starling/telemetry/records/restarts';
-import { beginRun, runLogFile } from './run-log.js';
+import { beginRun, runLogFile } from './run-log.ts';
 
 const startMs = Date.UTC(2026, 0, 1, 12);
 const crashes = (seconds: number[], fields: Partial<Restart> = {}) =>

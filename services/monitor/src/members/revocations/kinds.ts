@@ -1,5 +1,5 @@
 /** The kind of finding that a node raises when an operator has revoked it. */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const revocationKinds: FindingKinds = {
   revoked: {

@@ -1,10 +1,10 @@
 /** Applies the revocations as every node does, and reports when an operator has revoked this node itself. */
 import { inState } from '@starling/contract';
 import { operatorKeySettings } from '@starling/network/replicated';
-import type { Feature } from '../../core/feature/feature.js';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import type { Feature } from '../../core/feature/feature.ts';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 import { revocationsFeature } from '@starling/telemetry/members/revocations/node';
 
 type OwnNeeds = Needs<'noteLapse' | 'isRevoked' | 'setRevoked'>;

@@ -3,7 +3,7 @@
  * addresses must not be revealed to other nodes.
  */
 import type { NetworkInterfaceInfo } from 'node:os';
-import type { PresentThing } from './presence.js';
+import type { PresentThing } from './presence.ts';
 
 /**
  * Matches network interfaces that come and go with containers and guests, or that carry Kubernetes Service addresses.

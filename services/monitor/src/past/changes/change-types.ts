@@ -3,12 +3,12 @@
  */
 import { type Change as ListedChange, packagesOf, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { isCreation } from '../../records/kubernetes/report-texts.js';
+import { isCreation } from '../../records/kubernetes/report-texts.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { FormerRevision } from '../../records/kubernetes/workload-types.js';
-import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
-import { ownersOf } from './owners.js';
-import type { JournalEntry, ChangeType } from './record.js';
+import type { FormerRevision } from '../../records/kubernetes/workload-types.ts';
+import type { DeclaredChange } from '../../records/kubernetes/declared-change.ts';
+import { ownersOf } from './owners.ts';
+import type { JournalEntry, ChangeType } from './record.ts';
 
 interface TypeDefinition {
   /**

@@ -3,12 +3,12 @@
  * cannot tell a rollout from a pod that was moved.
  */
 import { groupBy } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { clusterNames } from '../../records/kubernetes/cluster-names.js';
-import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
-import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
-import { readHistory, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
-import type { PlacedChange } from './change-types.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
+import { reportedClusters } from '../../records/kubernetes/reported-clusters.ts';
+import { reportedMachines } from '../../records/kubernetes/reported-machines.ts';
+import { readHistory, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
+import type { PlacedChange } from './change-types.ts';
 
 /** A rollout whose end is not reported counts as running for this long. */
 const maxRolloutMs = 15 * 60_000;

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { parseContainers } from '@starling/telemetry/machine/engine-api';
-import { toListedChange } from './change-types.js';
-import { ContainerChanges } from './container-changes.js';
-import { GoodProbes } from './good-probes.js';
-import { MachineJournal } from './journal.js';
-import { type JournalEntry, makeChange } from './record.js';
-import { wayBackOf } from './way-back.js';
+import { toListedChange } from './change-types.ts';
+import { ContainerChanges } from './container-changes.ts';
+import { GoodProbes } from './good-probes.ts';
+import { MachineJournal } from './journal.ts';
+import { type JournalEntry, makeChange } from './record.ts';
+import { wayBackOf } from './way-back.ts';
 
 const nowMs = 1_800_000_000_000;
 const probes = new GoodProbes([[{ firstMs: nowMs - 600_000, lastMs: nowMs - 10_000, maxPauseMs: 60_000 }]]);

@@ -1,10 +1,10 @@
 /** Compares each new container with the container that it replaces: its image, and Compose's hash of its settings. */
 import { posix } from 'node:path';
-import { quoteFilePath, withoutAddresses } from '../../platform/foreign-text.js';
+import { quoteFilePath, withoutAddresses } from '../../platform/foreign-text.ts';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import { isWithin } from './file-changes.js';
-import { type JournalEntry, makeChange, maxDetailBytes } from './record.js';
-import { type ComposeService, fitsTransition, transitionLimits } from './transition.js';
+import { isWithin } from './file-changes.ts';
+import { type JournalEntry, makeChange, maxDetailBytes } from './record.ts';
+import { type ComposeService, fitsTransition, transitionLimits } from './transition.ts';
 
 /** A service is remembered for this long after its last container, as between `compose down` and `compose up`. */
 const rememberedMs = 3_600_000;

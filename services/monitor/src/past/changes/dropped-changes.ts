@@ -1,6 +1,6 @@
 /** Counts the changes for which a journal has no room, so that a list of changes can say how many it lacks. */
 import { dayMs } from '@starling/contract';
-import { type DroppedChanges, maxDroppedDays } from './record.js';
+import { type DroppedChanges, maxDroppedDays } from './record.ts';
 
 /** Returns the counts with one more dropped change. */
 export function withDropped(days: readonly DroppedChanges[], atMs: number): DroppedChanges[] {

@@ -1,10 +1,10 @@
 /** Chooses the changes for the report of an incident, such as the restart that has ended the incident. */
 import type { Change, Finding } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { toListedChange } from './change-types.js';
-import { NetworkChanges } from './network-journal.js';
-import { Relevance } from './relevance.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { toListedChange } from './change-types.ts';
+import { NetworkChanges } from './network-journal.ts';
+import { Relevance } from './relevance.ts';
 
 /** Returns the changes of a period that can concern a finding. A port that opens or closes only repeats its service. */
 export function changesDuring(

@@ -1,11 +1,11 @@
 /** Turns the changed files of a scan into entries of the journal. A release of 500 files becomes one entry. */
 import { posix } from 'node:path';
 import { groupBy } from '@starling/contract';
-import { quoteFilePath } from '../../platform/foreign-text.js';
+import { quoteFilePath } from '../../platform/foreign-text.ts';
 import { publicUnitName } from '@starling/telemetry/machine/unit-names';
-import type { FileEntry } from './local-files.js';
-import { type JournalEntry, makeChange } from './record.js';
-import { transitionLimits } from './transition.js';
+import type { FileEntry } from './local-files.ts';
+import { type JournalEntry, makeChange } from './record.ts';
+import { transitionLimits } from './transition.ts';
 
 export interface ChangedFile extends FileEntry {
   /** The scanned folder or file below which the file lies. Only files with the same root are joined. */

@@ -14,15 +14,15 @@ import {
   isWithin,
   pathQuoterOf,
   type QuotePath,
-} from './file-changes.js';
-import { describeSwap } from './link-changes.js';
-import { type FileEntry, LocalFiles } from './local-files.js';
-import { type JournalEntry, makeChange } from './record.js';
-import { ReleaseLinks } from './release-links.js';
-import { RoutineFiles } from './routine-files.js';
-import { isScanned, readServicePaths, type ServicePaths } from './service-paths.js';
-import { ServiceRuns } from './service-runs.js';
-import { fitsTransition, transitionLimits } from './transition.js';
+} from './file-changes.ts';
+import { describeSwap } from './link-changes.ts';
+import { type FileEntry, LocalFiles } from './local-files.ts';
+import { type JournalEntry, makeChange } from './record.ts';
+import { ReleaseLinks } from './release-links.ts';
+import { RoutineFiles } from './routine-files.ts';
+import { isScanned, readServicePaths, type ServicePaths } from './service-paths.ts';
+import { ServiceRuns } from './service-runs.ts';
+import { fitsTransition, transitionLimits } from './transition.ts';
 
 export interface ScanResult {
   readonly changes: readonly JournalEntry[];

@@ -3,8 +3,8 @@
  * that probe often falls into a rollout, while both the old and the new release answer.
  */
 import type { Finding } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import type { PassSeries } from '../../core/causes/subject.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import type { PassSeries } from '../../core/causes/subject.ts';
 
 /** Two nodes can date one moment this far apart. */
 const marginMs = 1_000;

@@ -1,9 +1,9 @@
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
-import { changeHandlers } from './handlers.js';
-import { type JournalEntry, journalKind, type JournalRecord, makeChange } from './record.js';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.ts';
+import { changeHandlers } from './handlers.ts';
+import { type JournalEntry, journalKind, type JournalRecord, makeChange } from './record.ts';
 
 const nowMs = Date.UTC(2026, 11, 22, 12);
 let journals: Record<string, JournalRecord>;

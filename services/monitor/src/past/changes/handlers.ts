@@ -1,14 +1,14 @@
 /** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
 import { type ChangesResponse, rejectRequest, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
-import { type PlacedChange, toListedChange } from './change-types.js';
-import { countDropped } from './dropped-changes.js';
-import { NetworkChanges, observedJournalOf } from './network-journal.js';
-import { type JournalEntry, journalKind, makeChange, maxSubjectBytes } from './record.js';
-import { pastOfService } from './service-past.js';
+import { type PlacedChange, toListedChange } from './change-types.ts';
+import { countDropped } from './dropped-changes.ts';
+import { NetworkChanges, observedJournalOf } from './network-journal.ts';
+import { type JournalEntry, journalKind, makeChange, maxSubjectBytes } from './record.ts';
+import { pastOfService } from './service-past.ts';
 
 /** Maximum number of changes in one API response. The newest changes are kept. */
 const maxListed = 5_000;

@@ -1,8 +1,8 @@
 /** Limits how often a node publishes its change journal, so that the total traffic stays bounded (PROTOCOL 4.19). */
 import { TokenBucket } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { withDropped } from './dropped-changes.js';
-import { fitChanges, withoutNames } from './journal.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { withDropped } from './dropped-changes.ts';
+import { fitChanges, withoutNames } from './journal.ts';
 import {
   type JournalEntry,
   type JournalLedger,
@@ -10,7 +10,7 @@ import {
   journalKind,
   maxChanges,
   maxJournalBytes,
-} from './record.js';
+} from './record.ts';
 
 /**
  * Traffic budget: the change journals of all machines together may cost each node this many bytes per second on

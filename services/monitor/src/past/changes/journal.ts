@@ -3,9 +3,9 @@
  * restart, are left out.
  */
 import { hourMs, packagesOf } from '@starling/contract';
-import { typeDefinitions } from './change-types.js';
-import { withDropped } from './dropped-changes.js';
-import { burstGapMs, isWithin } from './file-changes.js';
+import { typeDefinitions } from './change-types.ts';
+import { withDropped } from './dropped-changes.ts';
+import { burstGapMs, isWithin } from './file-changes.ts';
 import {
   type JournalEntry,
   type JournalLedger,
@@ -14,7 +14,7 @@ import {
   maxChanges,
   maxJournalBytes,
   maxMarkIds,
-} from './record.js';
+} from './record.ts';
 
 /** The times at which each machine change has happened, oldest first, keyed by the change's type and subject. */
 export type Occurrences = Readonly<Record<string, readonly number[]>>;

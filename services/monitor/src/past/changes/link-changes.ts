@@ -1,11 +1,11 @@
 /** Turns the swap of a link into an entry of the journal. Only a link to a folder is a release, and so has a way back. */
 import { posix } from 'node:path';
 import { publicUnitName } from '@starling/telemetry/machine/unit-names';
-import type { ChangedFile, QuotePath } from './file-changes.js';
-import type { LocalFiles } from './local-files.js';
-import { type JournalEntry, makeChange } from './record.js';
-import type { Swap } from './release-links.js';
-import { fitsTransition, transitionLimits } from './transition.js';
+import type { ChangedFile, QuotePath } from './file-changes.ts';
+import type { LocalFiles } from './local-files.ts';
+import { type JournalEntry, makeChange } from './record.ts';
+import type { Swap } from './release-links.ts';
+import { fitsTransition, transitionLimits } from './transition.ts';
 
 /** A service that names the link, with the Unix times of its starts, ends and reloads, oldest first. */
 export interface LinkUser {

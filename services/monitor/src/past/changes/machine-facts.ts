@@ -1,7 +1,7 @@
 /** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { type JournalEntry, makeChange } from './record.js';
+import { type JournalEntry, makeChange } from './record.ts';
 
 /** Properties of a machine that are watched for changes. An empty string means that the property is unknown. */
 export interface MachineFacts {

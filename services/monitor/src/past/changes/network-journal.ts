@@ -4,11 +4,11 @@
  */
 import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import type { PlacedChange } from './change-types.js';
-import { clusterChanges } from './cluster-changes.js';
-import { type JournalEntry, type JournalRecord, journalKind } from './record.js';
+import type { PlacedChange } from './change-types.ts';
+import { clusterChanges } from './cluster-changes.ts';
+import { type JournalEntry, type JournalRecord, journalKind } from './record.ts';
 
 /**
  * Looks up the changes, such as upgrades, of all machines between two Unix times. A large network has 100,000 changes,

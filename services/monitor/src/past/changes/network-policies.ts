@@ -1,6 +1,6 @@
 /** Decides whether the change of a NetworkPolicy concerns an incident. The policy belongs to the workloads that it selects. */
-import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
+import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
+import type { DeclaredChange } from '../../records/kubernetes/declared-change.ts';
 
 /**
  * A change that lists no workloads concerns all workloads and Services of its namespace.

@@ -23,22 +23,22 @@ import {
   publishesNames,
   watchedParts,
 } from '@starling/telemetry/machine/settings';
-import type { Feature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { isNeededForWayBack, namedChangesOf } from '../../core/findings/named-changes.js';
-import { addressesOf } from './addresses.js';
-import { ContainerChanges } from './container-changes.js';
-import { changeHandlers } from './handlers.js';
-import { isPackageRun } from './journal.js';
-import { JournalPublisher, type Timing } from './journal-publisher.js';
-import { readSystemFacts } from './machine-facts.js';
-import { emptyObserverState, type Lists, MachineObserver } from './observer.js';
-import { watchPolicyChanges } from './policy-changes.js';
-import { withPrecedingChanges } from './preceding.js';
-import type { JournalEntry } from './record.js';
-import { RunningWorkloads } from './running-workloads.js';
-import { ScanSchedule, scanWhenServicesEnd } from './scan-schedule.js';
-import { journalFile } from './stored-journal.js';
+import type { Feature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { isNeededForWayBack, namedChangesOf } from '../../core/findings/named-changes.ts';
+import { addressesOf } from './addresses.ts';
+import { ContainerChanges } from './container-changes.ts';
+import { changeHandlers } from './handlers.ts';
+import { isPackageRun } from './journal.ts';
+import { JournalPublisher, type Timing } from './journal-publisher.ts';
+import { readSystemFacts } from './machine-facts.ts';
+import { emptyObserverState, type Lists, MachineObserver } from './observer.ts';
+import { watchPolicyChanges } from './policy-changes.ts';
+import { withPrecedingChanges } from './preceding.ts';
+import type { JournalEntry } from './record.ts';
+import { RunningWorkloads } from './running-workloads.ts';
+import { ScanSchedule, scanWhenServicesEnd } from './scan-schedule.ts';
+import { journalFile } from './stored-journal.ts';
 
 const settings = {
   ...consumerSettings,

@@ -2,11 +2,11 @@
 import { formatSpan } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { MachineJournal, type Occurrences } from './journal.js';
-import { changesOfFacts, type MachineFacts } from './machine-facts.js';
-import { PackageLog, type PackagePosition } from './package-log.js';
-import { maxThings, PresenceTracker, type PresenceTypes, type PresentThing } from './presence.js';
-import { type JournalEntry, type JournalLedger, makeChange } from './record.js';
+import { MachineJournal, type Occurrences } from './journal.ts';
+import { changesOfFacts, type MachineFacts } from './machine-facts.ts';
+import { PackageLog, type PackagePosition } from './package-log.ts';
+import { maxThings, PresenceTracker, type PresenceTypes, type PresentThing } from './presence.ts';
+import { type JournalEntry, type JournalLedger, makeChange } from './record.ts';
 
 /** The state of change detection that a node keeps on disk across restarts. */
 export interface ObserverState {

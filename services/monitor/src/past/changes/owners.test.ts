@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { findingAbout } from '../../core/causes/graph.fixture.js';
-import { Graph } from '../../core/causes/graph.js';
+import { findingAbout } from '../../core/causes/graph.fixture.ts';
+import { Graph } from '../../core/causes/graph.ts';
 import { containerUnitOf } from '@starling/telemetry/machine/unit-names';
-import { type ChangeType, makeChange } from './record.js';
-import { Relevance } from './relevance.js';
+import { type ChangeType, makeChange } from './record.ts';
+import { Relevance } from './relevance.ts';
 
 const longProject = 'customer-portal-production';
 const needs: Readonly<Record<string, readonly string[]>> = {

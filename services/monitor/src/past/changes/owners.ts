@@ -1,8 +1,8 @@
 /** Says to which subjects of the graph a change belongs. `isOfOtherApplication` in the contract compares them with a path. */
 import { fileChangeTypes } from '@starling/contract';
-import { type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
-import type { JournalEntry } from './record.js';
+import { type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { DeclaredChange } from '../../records/kubernetes/declared-change.ts';
+import type { JournalEntry } from './record.ts';
 
 type OwnedChange = JournalEntry & { readonly node: string | null; readonly declared?: DeclaredChange };
 

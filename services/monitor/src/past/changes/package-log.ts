@@ -3,7 +3,7 @@
  * package database shows a run.
  */
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
+import { type JournalEntry, makeChange, maxSubjectBytes } from './record.ts';
 
 /**
  * How far the package log has been read. The position is saved, so that a restarted node finds the runs that it missed.

@@ -1,9 +1,9 @@
 /** Remembers which rules and checks the latest policy has changed, since the policy can concern only their findings. */
 import { isDeepStrictEqual } from 'node:util';
 import { factsOf, type Finding, startMsOf } from '@starling/contract';
-import { findingKinds } from '../../core/findings/finding-kinds.js';
-import type { PolicyInForce } from '../../core/policy/policy.js';
-import type { PolicyChanges } from './relevance.js';
+import { findingKinds } from '../../core/findings/finding-kinds.ts';
+import type { PolicyInForce } from '../../core/policy/policy.ts';
+import type { PolicyChanges } from './relevance.ts';
 
 interface PolicyWatch {
   update(): void;

@@ -1,12 +1,12 @@
 import { describeGroup, type Finding, type NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { graphOf } from '../../core/causes/graph.fixture.js';
-import { readPolicy, type PolicyInForce } from '../../core/policy/policy.js';
-import { completeFinding, type FindingDraft, finderViewOf } from '../../core/findings/finder.js';
-import { JournalPublisher } from './journal-publisher.js';
-import { watchPolicyChanges } from './policy-changes.js';
-import { withPrecedingChanges } from './preceding.js';
-import { type JournalEntry, type ChangeType, type JournalRecord, journalKind, makeChange } from './record.js';
+import { graphOf } from '../../core/causes/graph.fixture.ts';
+import { readPolicy, type PolicyInForce } from '../../core/policy/policy.ts';
+import { completeFinding, type FindingDraft, finderViewOf } from '../../core/findings/finder.ts';
+import { JournalPublisher } from './journal-publisher.ts';
+import { watchPolicyChanges } from './policy-changes.ts';
+import { withPrecedingChanges } from './preceding.ts';
+import { type JournalEntry, type ChangeType, type JournalRecord, journalKind, makeChange } from './record.ts';
 
 const startMs = Date.UTC(2026, 11, 22, 6, 12);
 const now = new Date(startMs + 60_000).toISOString();

@@ -13,25 +13,25 @@ import {
   raisesAlert,
   startMsOf,
 } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { hasOnlyScatteredHarm, isWitnessedCause } from '../../core/causes/leads.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
-import { withoutQuietReason } from '../../core/findings/quiet.js';
-import { findingsBySentence } from '../../records/earlier-texts.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { hasOnlyScatteredHarm, isWitnessedCause } from '../../core/causes/leads.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
+import { withoutQuietReason } from '../../core/findings/quiet.ts';
+import { findingsBySentence } from '../../records/earlier-texts.ts';
 import {
   describeChangeBriefly,
   describeChangeDetails,
   type PlacedChange,
   toListedChange,
   typeDefinitions,
-} from './change-types.js';
-import { GoodProbes } from './good-probes.js';
-import { NetworkChanges } from './network-journal.js';
-import { type PolicyChanges, Relevance } from './relevance.js';
-import { lastGoodProbeMs, precedingWindowMs, selectChanges, type SelectedChange, toleranceMs } from './selection.js';
-import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.js';
-import { wayBackOf } from './way-back.js';
+} from './change-types.ts';
+import { GoodProbes } from './good-probes.ts';
+import { NetworkChanges } from './network-journal.ts';
+import { type PolicyChanges, Relevance } from './relevance.ts';
+import { lastGoodProbeMs, precedingWindowMs, selectChanges, type SelectedChange, toleranceMs } from './selection.ts';
+import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.ts';
+import { wayBackOf } from './way-back.ts';
 
 /** The number of changes that a message names, and the number of further changes that a finding keeps. */
 const maxNamed = 2;

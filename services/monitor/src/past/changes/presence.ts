@@ -2,7 +2,7 @@
  * Compares successive lists of a machine's units, ports or mounts, and reports what has appeared or disappeared. An
  * item that lives less than ten minutes is not reported, because cron jobs and test servers come and go all day.
  */
-import { type JournalEntry, type ChangeType, makeChange } from './record.js';
+import { type JournalEntry, type ChangeType, makeChange } from './record.ts';
 
 export interface PresentThing {
   /** Identifies the unit, port or mount, and stays the same when it restarts. */

@@ -4,7 +4,7 @@
 import { truncateText } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
-import { type Transition, transitionField, unitsField } from './transition.js';
+import { type Transition, transitionField, unitsField } from './transition.ts';
 
 /** The types of machine changes. A type's index is its number on the wire, so add new types at the end. */
 export const changeTypes = [

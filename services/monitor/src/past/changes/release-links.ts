@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import type { Files } from '@starling/telemetry/machine/files';
-import { type FileEntry, LocalFiles } from './local-files.js';
+import { type FileEntry, LocalFiles } from './local-files.ts';
 
 const maxLinks = 64;
 const maxSwapsOfLink = 5;

@@ -13,15 +13,15 @@ import {
   startMsOf,
 } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.js';
-import { hasOnlyScatteredHarm } from '../../core/causes/leads.js';
-import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from '../../core/causes/subject.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { serviceOfRule } from '../common/selected-series.js';
+import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.ts';
+import { hasOnlyScatteredHarm } from '../../core/causes/leads.ts';
+import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from '../../core/causes/subject.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { serviceOfRule } from '../common/selected-series.ts';
 import { containerUnitOf } from '@starling/telemetry/machine/unit-names';
-import { selectsAnyOf } from './network-policies.js';
-import type { PlacedChange } from './change-types.js';
-import { isOfWorkload, isWorkload, ownersOf } from './owners.js';
+import { selectsAnyOf } from './network-policies.ts';
+import type { PlacedChange } from './change-types.ts';
+import { isOfWorkload, isWorkload, ownersOf } from './owners.ts';
 
 /** Returns true if the policy of this version has added or changed the rule or the check of the finding. */
 export type PolicyChanges = (version: string, finding: Finding) => boolean;

@@ -4,7 +4,7 @@
  * A file system remembers only the latest change of a file. The node therefore keeps looking at each file that a scan has
  * found freshly changed, until that file has been unchanged for an hour. A calm machine has no such files.
  */
-import type { FileEntry } from './local-files.js';
+import type { FileEntry } from './local-files.ts';
 
 type Version = Pick<FileEntry, 'ctimeMs' | 'size'>;
 

@@ -5,7 +5,7 @@
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { purposeOf } from '@starling/telemetry/machine/unit-names';
 import type { Workload } from '@starling/telemetry/machine/workloads';
-import type { PresentThing } from './presence.js';
+import type { PresentThing } from './presence.ts';
 
 const unitDirectories = [
   '/etc/systemd/system',

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { FileScan } from './file-scan.js';
-import { ScanSchedule } from './scan-schedule.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { FileScan } from './file-scan.ts';
+import { ScanSchedule } from './scan-schedule.ts';
 
 it('a burst of faults causes few scans, and the next fault still gets its scan within half a minute', async () => {
   const scan = vi.spyOn(FileScan.prototype, 'scan').mockResolvedValue({ changes: [], gap: null });

@@ -8,12 +8,12 @@
 import { TokenBucket } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
 import { scanBlindSpots } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { purposeOf } from '@starling/telemetry/machine/unit-names';
-import { FileScan } from './file-scan.js';
-import { scanLimits } from './local-files.js';
-import type { JournalEntry } from './record.js';
+import { FileScan } from './file-scan.ts';
+import { scanLimits } from './local-files.ts';
+import type { JournalEntry } from './record.ts';
 
 type Context = Pick<FeatureContext, 'machine' | 'scheduler' | 'clock'>;
 

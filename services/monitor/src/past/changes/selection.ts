@@ -5,12 +5,12 @@
  * has passed since a change shows that the change did no immediate harm, so such a change ranks after all fresh changes.
  */
 import { factsOf, fileChangeTypes, type Finding, groupBy, startMsOf } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { type PlacedChange, typeDefinitions } from './change-types.js';
-import type { NetworkChanges } from './network-journal.js';
-import type { Relevance } from './relevance.js';
-import { sharedWindowMs } from './shared-facts.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { type PlacedChange, typeDefinitions } from './change-types.ts';
+import type { NetworkChanges } from './network-journal.ts';
+import type { Relevance } from './relevance.ts';
+import { sharedWindowMs } from './shared-facts.ts';
 
 export interface SelectedChange {
   readonly change: PlacedChange;

@@ -1,7 +1,7 @@
 import type { Change } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { Graph } from '../../core/causes/graph.js';
-import { pastOfService } from './service-past.js';
+import { Graph } from '../../core/causes/graph.ts';
+import { pastOfService } from './service-past.ts';
 
 const edges = [
   ['check//blog', 'port/a/8001', 'built-in'],

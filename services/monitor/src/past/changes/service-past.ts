@@ -1,9 +1,9 @@
 /** Selects the changes and the series of one service. Messages use the same path and the same rule of owners (relevance.ts). */
 import { type Change, filterOf, isOwnerOnPath, partsOfServices, type ServicePast } from '@starling/contract';
-import { Graph } from '../../core/causes/graph.js';
-import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import { probeSeriesOf, servicesAmong, usageSeriesOf } from '../common/selected-series.js';
-import { belongsElsewhere, isKnown } from './relevance.js';
+import { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
+import { probeSeriesOf, servicesAmong, usageSeriesOf } from '../common/selected-series.ts';
+import { belongsElsewhere, isKnown } from './relevance.ts';
 
 /** The search for the parts of a service, and the walk along its path, each end after this many subjects. */
 const maxSubjects = 5_000;

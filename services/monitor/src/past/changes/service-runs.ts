@@ -5,7 +5,7 @@
 import { BoundedMap } from '@starling/gossip';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { purposeOf } from '@starling/telemetry/machine/unit-names';
-import type { ServicePaths } from './service-paths.js';
+import type { ServicePaths } from './service-paths.ts';
 
 /** A series of starts and ends, such as a restart or a crash loop. Times are Unix times. */
 interface Series {

@@ -4,10 +4,10 @@
  */
 import { type Finding, type NodeStatus, packagesOf, printable, startMsOf } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
-import { type PlacedChange, typeDefinitions } from './change-types.js';
-import { isFoundByScan, isPackageRun } from './journal.js';
-import { type NetworkChanges, observedJournalOf } from './network-journal.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { type PlacedChange, typeDefinitions } from './change-types.ts';
+import { isFoundByScan, isPackageRun } from './journal.ts';
+import { type NetworkChanges, observedJournalOf } from './network-journal.ts';
 
 export type SharedFact = NonNullable<Finding['shared']>;
 

@@ -4,8 +4,8 @@
  */
 import { toHex } from '@starling/gossip/format';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { ObserverState } from './observer.js';
-import { journalKind } from './record.js';
+import type { ObserverState } from './observer.ts';
+import { journalKind } from './record.ts';
 
 type StoredJournal = Omit<ObserverState, 'changes' | 'ledger'> & { readonly journal: string };
 

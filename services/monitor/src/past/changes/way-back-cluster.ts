@@ -1,9 +1,9 @@
 /** The ways back from the changes of Kubernetes objects. */
-import type { ChangeFacts } from '../../records/kubernetes/declared-change.js';
-import type { PlacedChange } from './change-types.js';
-import type { GoodProbes } from './good-probes.js';
-import { shell } from './shell-command.js';
-import { historyOf, returnOf, type WayBack } from './way-back-words.js';
+import type { ChangeFacts } from '../../records/kubernetes/declared-change.ts';
+import type { PlacedChange } from './change-types.ts';
+import type { GoodProbes } from './good-probes.ts';
+import { shell } from './shell-command.ts';
+import { historyOf, returnOf, type WayBack } from './way-back-words.ts';
 
 /** The watchers date the end of a revision and the rollout that has ended it at most this far apart. */
 const toleranceMs = 5_000;

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { GoodProbes } from './good-probes.js';
-import { type JournalEntry, makeChange } from './record.js';
-import type { ComposeService, Transition } from './transition.js';
-import { wayBackOf } from './way-back.js';
+import { GoodProbes } from './good-probes.ts';
+import { type JournalEntry, makeChange } from './record.ts';
+import type { ComposeService, Transition } from './transition.ts';
+import { wayBackOf } from './way-back.ts';
 
 const probes = new GoodProbes([[{ firstMs: 0, lastMs: 500_000, maxPauseMs: 60_000 }]]);
 const transition: Transition = { sinceMs: 0, to: 'new', fromId: 'a', toId: 'b', restarts: [], compose: [] };

@@ -3,11 +3,11 @@ import { posix } from 'node:path';
 import { listOf } from '@starling/contract';
 import { hasMaskedAddress } from '@starling/telemetry/machine/masked-addresses';
 import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { PlacedChange } from './change-types.js';
-import type { GoodProbes } from './good-probes.js';
-import { shell, type ShellText } from './shell-command.js';
-import type { ComposeService } from './transition.js';
-import { historyOf, returnOf, type WayBack } from './way-back-words.js';
+import type { PlacedChange } from './change-types.ts';
+import type { GoodProbes } from './good-probes.ts';
+import { shell, type ShellText } from './shell-command.ts';
+import type { ComposeService } from './transition.ts';
+import { historyOf, returnOf, type WayBack } from './way-back-words.ts';
 
 const imagePattern = /^\w[\w./:@-]*$/;
 const idPattern = /^[\da-f]{12}$/;

@@ -1,8 +1,8 @@
 /** The two forms of a way back: a return to a state that worked, and the list of the earlier states. */
 import type { Change } from '@starling/contract';
-import type { PlacedChange } from './change-types.js';
-import type { GoodProbes } from './good-probes.js';
-import type { ShellText } from './shell-command.js';
+import type { PlacedChange } from './change-types.ts';
+import type { GoodProbes } from './good-probes.ts';
+import type { ShellText } from './shell-command.ts';
 
 export type WayBack = NonNullable<Change['wayBack']>;
 

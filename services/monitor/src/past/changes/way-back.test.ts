@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { type ChangeFacts, noDetails } from '../../records/kubernetes/declared-change.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
-import { changesOfObject } from './cluster-changes.js';
-import { GoodProbes } from './good-probes.js';
-import { quoteWord } from './shell-command.js';
-import { wayBackOf } from './way-back.js';
+import { type ChangeFacts, noDetails } from '../../records/kubernetes/declared-change.ts';
+import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.ts';
+import { changesOfObject } from './cluster-changes.ts';
+import { GoodProbes } from './good-probes.ts';
+import { quoteWord } from './shell-command.ts';
+import { wayBackOf } from './way-back.ts';
 
 const minuteMs = 60_000;
 const probes = new GoodProbes([[{ firstMs: 0, lastMs: 10 * minuteMs + 5_000, maxPauseMs: minuteMs }]]);

@@ -4,11 +4,11 @@
  * history. Starling never runs these commands.
  */
 import { inKubernetesCluster } from '@starling/contract';
-import type { PlacedChange } from './change-types.js';
-import type { GoodProbes } from './good-probes.js';
-import { wayBackInCluster } from './way-back-cluster.js';
-import { wayBackOnHost } from './way-back-host.js';
-import type { WayBack } from './way-back-words.js';
+import type { PlacedChange } from './change-types.ts';
+import type { GoodProbes } from './good-probes.ts';
+import { wayBackInCluster } from './way-back-cluster.ts';
+import { wayBackOnHost } from './way-back-host.ts';
+import type { WayBack } from './way-back-words.ts';
 
 /** @param others the changes of the same machine, or of the clusters, up to the present */
 export function wayBackOf(

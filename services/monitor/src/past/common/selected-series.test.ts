@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { ruleSeriesOf } from './selected-series.js';
+import { ruleSeriesOf } from './selected-series.ts';
 
 const seriesOf = (evidence: Finding['evidence']): unknown => ruleSeriesOf({ node: 'a', evidence } as Finding);
 

@@ -11,7 +11,7 @@ import {
   splitMetricId,
 } from '@starling/contract';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
+import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 
 /** A question has room for a few names. */
 const maxNames = 8;

@@ -1,8 +1,8 @@
 /** What a report tells people to do: about the fault, and so that it is found sooner next time. */
 import { describeQuietReason, type ExaminedService, explainQuiet, factsOf, type Finding } from '@starling/contract';
-import { parseSubject } from '../../core/causes/subject.js';
-import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
-import type { IncidentEntries } from './entries.js';
+import { parseSubject } from '../../core/causes/subject.ts';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
+import type { IncidentEntries } from './entries.ts';
 
 /** A unit that systemd restarts is back long before this time. */
 const minUnrestartedSeconds = 60;

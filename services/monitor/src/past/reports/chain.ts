@@ -1,12 +1,12 @@
 /** Finds the chain of services from the harm to the cause, while the graph still has the edges of the incident. */
 import { describeSubject, factsOf, type Finding, joinsOneService, printable } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import { isHarm } from '../../core/findings/finding-kinds.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
+import { isHarm } from '../../core/findings/finding-kinds.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { IncidentEntries } from './entries.js';
-import { sortByHarm } from './headline.js';
-import { type ChainLink, reportLimits } from './kept.js';
+import type { IncidentEntries } from './entries.ts';
+import { sortByHarm } from './headline.ts';
+import { type ChainLink, reportLimits } from './kept.ts';
 
 /** The search for the outermost victim starts from this many victims, and visits this many subjects from each. */
 const maxStarts = 12;

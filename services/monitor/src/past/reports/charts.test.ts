@@ -1,10 +1,10 @@
 import type { CheckResult } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
-import { type ChartSources, readCharts } from './charts.js';
-import { reportLimits } from './kept.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.ts';
+import { type ChartSources, readCharts } from './charts.ts';
+import { reportLimits } from './kept.ts';
 
 const minuteMs = 60_000;
 const startMs = 600 * minuteMs;

@@ -12,11 +12,11 @@ import {
   type ReportChart,
   type SiteSpan,
 } from '@starling/contract';
-import { parseSubject } from '../../core/causes/subject.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { ruleSeriesOf } from '../common/selected-series.js';
-import { type Onset, reportLimits } from './kept.js';
+import { parseSubject } from '../../core/causes/subject.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { ruleSeriesOf } from '../common/selected-series.ts';
+import { type Onset, reportLimits } from './kept.ts';
 
 export interface ChartSources extends Needs<'network' | 'history'> {
   readonly checkResults: (name: string) => readonly CheckResult[];

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
-import type { LoggedIncident } from '../../core/incidents/incident.js';
-import { completeFinding } from '../../core/findings/finder.js';
-import { Graph } from '../../core/causes/graph.js';
-import { EvidenceCollector } from './collector.js';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.ts';
+import type { LoggedIncident } from '../../core/incidents/incident.ts';
+import { completeFinding } from '../../core/findings/finder.ts';
+import { Graph } from '../../core/causes/graph.ts';
+import { EvidenceCollector } from './collector.ts';
 
 function collectorOf(count: number, outcome: 'open' | 'resolved') {
   const startMs = 1_800_000_000_000;

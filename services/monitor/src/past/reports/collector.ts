@@ -1,18 +1,18 @@
 /** Collects the evidence of each incident while the network still has it, and saves the evidence. */
 import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/contract';
 import { blindSpotsKind, scanBlindSpots } from '@starling/telemetry/records/blind-spots';
-import { parseSubject } from '../../core/causes/subject.js';
-import type { Graph } from '../../core/causes/graph.js';
-import { endOf } from '../../core/incidents/incident.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
+import { parseSubject } from '../../core/causes/subject.ts';
+import type { Graph } from '../../core/causes/graph.ts';
+import { endOf } from '../../core/incidents/incident.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
 import type { State } from '@starling/telemetry/feature/state';
-import { chainOf } from './chain.js';
-import { type ChartSources, readCharts, trailMs } from './charts.js';
-import { type IncidentEntries, incidentsIn, periodOf } from './entries.js';
-import { eventOfChange, isSameChange } from './events.js';
-import { mainHarmOf } from './headline.js';
+import { chainOf } from './chain.ts';
+import { type ChartSources, readCharts, trailMs } from './charts.ts';
+import { type IncidentEntries, incidentsIn, periodOf } from './entries.ts';
+import { eventOfChange, isSameChange } from './events.ts';
+import { mainHarmOf } from './headline.ts';
 import {
   type ChainLink,
   type KeptEvidence,
@@ -20,7 +20,7 @@ import {
   leastNeededEvidence,
   type Onset,
   reportLimits,
-} from './kept.js';
+} from './kept.ts';
 
 /** The evidence of an incident is final this long after its end. By then, the message about the end has been sent. */
 const settlingMs = trailMs + 4 * 60_000;

@@ -1,8 +1,8 @@
 /** The entries of the incident log as a report reads them, and the times at which each entry was really seen to fail. */
 import { type Finding, type IncidentInfo, type Lead, wholeIncidentsOf } from '@starling/contract';
-import { describeIncident, type IncidentStep, type LoggedIncident } from '../../core/incidents/incident.js';
-import { isTurn } from '../../core/incidents/steps.js';
-import { withText } from '../../core/findings/finder.js';
+import { describeIncident, type IncidentStep, type LoggedIncident } from '../../core/incidents/incident.ts';
+import { isTurn } from '../../core/incidents/steps.ts';
+import { withText } from '../../core/findings/finder.ts';
 
 /** An entry of the incident log. The API lists entries without their steps. */
 export interface ReportEntry extends IncidentInfo {

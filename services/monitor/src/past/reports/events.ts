@@ -8,8 +8,8 @@ import {
   type ReportEvent,
   withSigner,
 } from '@starling/contract';
-import { type IncidentEntries, leadsOf, type ReportEntry } from './entries.js';
-import type { KeptEvidence, Note } from './kept.js';
+import { type IncidentEntries, leadsOf, type ReportEntry } from './entries.ts';
+import type { KeptEvidence, Note } from './kept.ts';
 
 /** A note with its id, and with the name of the node that has signed it. */
 export type ShownNote = Note & { readonly noteId?: string; readonly signedBy?: string };

@@ -10,9 +10,9 @@ import {
   printable,
   type Tense,
 } from '@starling/contract';
-import { isWitnessedCause } from '../../core/causes/leads.js';
-import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.js';
-import { causesOf, type IncidentEntries, type ReportEntry, worstSecondsOf } from './entries.js';
+import { isWitnessedCause } from '../../core/causes/leads.ts';
+import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.ts';
+import { causesOf, type IncidentEntries, type ReportEntry, worstSecondsOf } from './entries.ts';
 
 /**
  * Returns a sentence such as `shop was down for 9 min: redis on db-1 was killed`.

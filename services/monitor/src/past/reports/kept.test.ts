@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { fittingNotes, leastNeededEvidence, type Note, reportLimits } from './kept.js';
-import { encodeNote, noteOfEntry } from './record.js';
+import { fittingNotes, leastNeededEvidence, type Note, reportLimits } from './kept.ts';
+import { encodeNote, noteOfEntry } from './record.ts';
 
 const dayMs = 86_400_000;
 const noteOf = (signer: string, atMs: number): Note => ({

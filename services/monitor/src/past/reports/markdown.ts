@@ -12,7 +12,7 @@ import {
   type ReportRow,
   type ReportSpan,
 } from '@starling/contract';
-import { generalMetrics } from './charts.js';
+import { generalMetrics } from './charts.ts';
 
 /** How an incident has ended, as the first words of its report. */
 export const outcomeLabels: Readonly<Record<IncidentReport['outcome'], string>> = {

@@ -13,19 +13,19 @@
  *     - Harm lasted: 9 min 00 s
  */
 import { parseIncidentId, ProblemError } from '@starling/contract';
-import { findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
-import type { Feature, FeatureContext } from '../../core/feature/feature.js';
+import { findIncident, type LoggedIncident } from '../../core/incidents/incident.ts';
+import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/feature/needs.js';
-import type { ChartSources } from './charts.js';
-import { finderViewOf } from '../../core/findings/finder.js';
-import { EvidenceCollector, type EvidenceSources } from './collector.js';
-import { type IncidentEntries, incidentsIn } from './entries.js';
-import { eventOfNote, type ShownNote, withdrawalText } from './events.js';
-import { evidenceFile, type Note } from './kept.js';
-import { noteIdOf } from './note-ids.js';
-import { openNotes } from './notes.js';
-import { answerOf } from './report.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import type { ChartSources } from './charts.ts';
+import { finderViewOf } from '../../core/findings/finder.ts';
+import { EvidenceCollector, type EvidenceSources } from './collector.ts';
+import { type IncidentEntries, incidentsIn } from './entries.ts';
+import { eventOfNote, type ShownNote, withdrawalText } from './events.ts';
+import { evidenceFile, type Note } from './kept.ts';
+import { noteIdOf } from './note-ids.ts';
+import { openNotes } from './notes.ts';
+import { answerOf } from './report.ts';
 
 interface OwnNeeds
   extends

@@ -1,6 +1,6 @@
 /** The ids of notes. The web UI builds reports too, and must not import this file, because a browser lacks `node:crypto`. */
 import { createHash } from 'node:crypto';
-import type { Note } from './kept.js';
+import type { Note } from './kept.ts';
 
 export function noteIdOf({ incident, atMs, text }: Note): string {
   return createHash('sha256').update(`${incident} ${atMs} ${text}`).digest('hex').slice(0, 12);

@@ -5,12 +5,12 @@
 import { randomBytes } from 'node:crypto';
 import { maxNoteBytes, printable, ProblemError, rejectRequest } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
-import { fittingNotes, type Note, notesFile } from './kept.js';
-import { noteIdOf, withoutWithdrawn } from './note-ids.js';
-import { encodeNote, incidentNotesKind, noteLifetimeMs, noteOfEntry, writeIdOf } from './record.js';
+import { fittingNotes, type Note, notesFile } from './kept.ts';
+import { noteIdOf, withoutWithdrawn } from './note-ids.ts';
+import { encodeNote, incidentNotesKind, noteLifetimeMs, noteOfEntry, writeIdOf } from './record.ts';
 
 /** All running nodes have copied a note after this time, so a new note may take its place in a full list. */
 const spreadingMs = 5 * 60_000;

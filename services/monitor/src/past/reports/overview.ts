@@ -7,8 +7,8 @@ import {
   type Lead,
   rowsOfIncident,
 } from '@starling/contract';
-import { isWitnessedCause } from '../../core/causes/leads.js';
-import type { ReportEntry } from './entries.js';
+import { isWitnessedCause } from '../../core/causes/leads.ts';
+import type { ReportEntry } from './entries.ts';
 
 export interface OverviewFacts {
   readonly title: string;

@@ -3,7 +3,7 @@ import { maxNoteBytes, personSources, printable } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
-import type { Note } from './kept.js';
+import type { Note } from './kept.ts';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 
 /** A note travels for this long. Each node that has received the note keeps its own copy. */

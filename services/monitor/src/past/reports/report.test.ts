@@ -1,9 +1,9 @@
 import { type Finding, happened, type IncidentReportResponse, inState, timeless, titleOf } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import type { ReportEntry } from './entries.js';
-import type { KeptEvidence } from './kept.js';
-import { answerOf, type ReportFacts } from './report.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import type { ReportEntry } from './entries.ts';
+import type { KeptEvidence } from './kept.ts';
+import { answerOf, type ReportFacts } from './report.ts';
 
 const epochMs = Date.UTC(2026, 11, 1);
 const timeAt = (minute: number): string => new Date(epochMs + minute * 60_000).toISOString();

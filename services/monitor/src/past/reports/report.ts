@@ -24,18 +24,18 @@ import {
   type ReportEvent,
   type SelectedSeries,
 } from '@starling/contract';
-import { isWitnessedCause } from '../../core/causes/leads.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { probeSeriesOf, ruleSeriesOf, usageSeriesOf } from '../common/selected-series.js';
-import { adviceOf } from './advice.js';
-import { sumOf } from '../../records/request-counts.js';
-import { causesOf, type IncidentEntries, leadsOf, periodOf, worstSecondsOf } from './entries.js';
-import { describeDelivery, eventsOf, type ShownNote } from './events.js';
-import { headlineOfIncident, mainHarmOf } from './headline.js';
-import type { KeptEvidence } from './kept.js';
-import { markdownOf, unconnected } from './markdown.js';
-import { overviewOf } from './overview.js';
-import { rowsOf } from './rows.js';
+import { isWitnessedCause } from '../../core/causes/leads.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { probeSeriesOf, ruleSeriesOf, usageSeriesOf } from '../common/selected-series.ts';
+import { adviceOf } from './advice.ts';
+import { sumOf } from '../../records/request-counts.ts';
+import { causesOf, type IncidentEntries, leadsOf, periodOf, worstSecondsOf } from './entries.ts';
+import { describeDelivery, eventsOf, type ShownNote } from './events.ts';
+import { headlineOfIncident, mainHarmOf } from './headline.ts';
+import type { KeptEvidence } from './kept.ts';
+import { markdownOf, unconnected } from './markdown.ts';
+import { overviewOf } from './overview.ts';
+import { rowsOf } from './rows.ts';
 
 export interface ReportFacts extends IncidentEntries {
   /** Absent for an incident that this node did not see, or saw with an earlier release. */

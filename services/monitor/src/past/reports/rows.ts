@@ -12,12 +12,12 @@ import {
   type ReportRow,
   type ReportSpan,
 } from '@starling/contract';
-import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
-import { serviceOfRule } from '../common/selected-series.js';
-import { labelOf } from './chain.js';
-import { type IncidentEntries, phasesOf, type ReportEntry } from './entries.js';
-import { mainHarmOf, sortByHarm } from './headline.js';
-import type { ChainLink, KeptEvidence } from './kept.js';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
+import { serviceOfRule } from '../common/selected-series.ts';
+import { labelOf } from './chain.ts';
+import { type IncidentEntries, phasesOf, type ReportEntry } from './entries.ts';
+import { mainHarmOf, sortByHarm } from './headline.ts';
+import type { ChainLink, KeptEvidence } from './kept.ts';
 
 const maxAffectedRows = 20;
 /** The port and the unit of a service report one fault within this time. */

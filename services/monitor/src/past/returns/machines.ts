@@ -2,10 +2,10 @@
 import { printable } from '@starling/contract';
 import { type FormerNode, formerNodesFile } from '@starling/telemetry/view/past/former-nodes';
 import { lastHeardIn, recentCopy } from '@starling/telemetry/view/past/recent-copy';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
-import type { Return } from './reconcile.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
+import type { Return } from './reconcile.ts';
 
 type Context = FeatureContext & Needs<'handOver' | 'networkPast'>;
 

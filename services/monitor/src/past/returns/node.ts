@@ -12,13 +12,13 @@
  */
 import { limits } from '@starling/gossip';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Provider } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import type { OwnAbsence } from '../../core/incidents/own-absence.js';
-import { keepFormerNodes, shareRecentValues } from './machines.js';
-import { reconcile } from './reconcile.js';
-import { ReturnWatch } from './return-watch.js';
-import { entriesOf, incidentsCopy, summariesOf } from './summaries.js';
+import type { Provider } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import type { OwnAbsence } from '../../core/incidents/own-absence.ts';
+import { keepFormerNodes, shareRecentValues } from './machines.ts';
+import { reconcile } from './reconcile.ts';
+import { ReturnWatch } from './return-watch.ts';
+import { entriesOf, incidentsCopy, summariesOf } from './summaries.ts';
 
 interface OwnNeeds
   extends

@@ -1,10 +1,10 @@
 import { incidentIdOf } from '@starling/contract';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { expect, it } from 'vitest';
-import { completeFinding } from '../../core/findings/finder.js';
-import type { LoggedIncident } from '../../core/incidents/incident.js';
-import { type PeerLog, reconcile } from './reconcile.js';
-import { entriesOf, incidentsCopy, summariesOf } from './summaries.js';
+import { completeFinding } from '../../core/findings/finder.ts';
+import type { LoggedIncident } from '../../core/incidents/incident.ts';
+import { type PeerLog, reconcile } from './reconcile.ts';
+import { entriesOf, incidentsCopy, summariesOf } from './summaries.ts';
 
 const nowMs = 1_800_000_000_000;
 const hourMs = 3_600_000;

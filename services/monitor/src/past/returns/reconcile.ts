@@ -1,10 +1,10 @@
 /** Completes the incident log with what the peers saw in this node's absence. What this node saw itself stays as it is. */
 import { groupBy } from '@starling/contract';
-import { isAbsence } from '../../core/findings/finding-kinds.js';
-import { incidentLimits } from '../../core/incidents/incident-log.js';
-import type { LoggedIncident } from '../../core/incidents/incident.js';
-import { isDatedByReturn, type OwnAbsence } from '../../core/incidents/own-absence.js';
-import { type Acknowledgement, membershipOf } from './summaries.js';
+import { isAbsence } from '../../core/findings/finding-kinds.ts';
+import { incidentLimits } from '../../core/incidents/incident-log.ts';
+import type { LoggedIncident } from '../../core/incidents/incident.ts';
+import { isDatedByReturn, type OwnAbsence } from '../../core/incidents/own-absence.ts';
+import { type Acknowledgement, membershipOf } from './summaries.ts';
 
 /** The incidents of one peer, with times on the clock of this node. */
 export interface PeerLog {

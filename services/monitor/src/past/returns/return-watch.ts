@@ -1,7 +1,7 @@
 /** Notices that this node has returned from a restart, a stall or a time without peers, and says when it may evaluate. */
 import type { Now } from '@starling/gossip';
-import type { OwnAbsence } from '../../core/incidents/own-absence.js';
-import type { Return } from './reconcile.js';
+import type { OwnAbsence } from '../../core/incidents/own-absence.ts';
+import type { Return } from './reconcile.ts';
 
 /** A shorter stall moves no date by more than the time that a node needs to notice a fault. */
 const minStallMs = 30_000;

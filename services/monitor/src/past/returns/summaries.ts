@@ -1,11 +1,11 @@
 /** The form in which a node hands its incidents to a peer: each entry of the log, without its bulky evidence. */
 import { type Finding, parseIncidentId, personSources, printable, schemas, type Statement } from '@starling/contract';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { completeFinding } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { quietIf } from '../../core/findings/quiet.js';
-import { incidentLimits } from '../../core/incidents/incident-log.js';
-import { describeIncident, type LoggedIncident } from '../../core/incidents/incident.js';
+import { completeFinding } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
+import { incidentLimits } from '../../core/incidents/incident-log.ts';
+import { describeIncident, type LoggedIncident } from '../../core/incidents/incident.ts';
 
 /** The fields that join a cause and its victims into one incident. */
 type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;

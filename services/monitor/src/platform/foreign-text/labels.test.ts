@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { quoteLabel } from './labels.js';
+import { quoteLabel } from './labels.ts';
 
 it.each([
   ['/reset/x81KqZ0pLm93Tt7w/greta@example.com', '/reset/***/***'],

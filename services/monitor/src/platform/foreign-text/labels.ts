@@ -3,8 +3,8 @@
  * unless it has an IP address, a mail address, the credentials or the query of a URL, or a key in a path.
  */
 import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
-import { quoteSitePath } from './paths.js';
-import { gap } from './values.js';
+import { quoteSitePath } from './paths.ts';
+import { gap } from './values.ts';
 
 const secretName =
   /(?:^|[._])(?:pass(?:word|wd|phrase)?|secret|token|(?:api|access|private)_?key|authorization|cookie)$/i;

@@ -3,7 +3,7 @@
  * segment passes unless it looks like a key, a mail address or a visitor's text.
  */
 import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
-import { gap } from './values.js';
+import { gap } from './values.ts';
 
 const maxSegmentLength = 100;
 const homeFolder = /^\/(?:(?:var\/|usr\/|export\/)?home|Users|root|run\/user)(?=\/.)/;

@@ -2,8 +2,8 @@
  * Removes the values of a foreign text that are known by their place: statements, quoted input, objects, lists and the
  * paths of requests. Values may contain spaces and plain words, so they must go before the words are judged one by one.
  */
-import { httpStatusTexts } from '../probes/status-texts.js';
-import { mayQuote } from './words.js';
+import { httpStatusTexts } from '../probes/status-texts.ts';
+import { mayQuote } from './words.ts';
 
 /** Stands for whatever has been dropped. */
 export const gap = '***';

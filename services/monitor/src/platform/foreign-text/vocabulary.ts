@@ -3,7 +3,7 @@
  * list leaves out words that are also usual names of accounts, such as "admin" and "root".
  */
 import { getSystemErrorMap } from 'node:util';
-import { httpStatusTexts } from '../probes/status-texts.js';
+import { httpStatusTexts } from '../probes/status-texts.ts';
 
 const stems = `
 a about above after again against all already also although always an and another any anymore are as at be because been

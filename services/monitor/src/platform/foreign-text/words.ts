@@ -1,5 +1,5 @@
 /** Decides whether one word of a foreign text may be quoted, by the word's shape and by the place in which it stands. */
-import { isCommonWord } from './vocabulary.js';
+import { isCommonWord } from './vocabulary.ts';
 
 /**
  * - `sentence`: the program has written the word. Plain words, identifiers, codes and short numbers pass.

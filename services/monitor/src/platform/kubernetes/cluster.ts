@@ -3,9 +3,9 @@
  * it.
  */
 import type { MetricsLabels } from '@starling/telemetry/machine/metrics-labels';
-import type { ClusterNetworkPolicy } from './network-policies.js';
-import type { Amounts, ClusterNamespace, ClusterReplicaSet, Labels, Obstacle, PodState, WorkloadPod } from './pods.js';
-import type { RouteWatch } from './routes.js';
+import type { ClusterNetworkPolicy } from './network-policies.ts';
+import type { Amounts, ClusterNamespace, ClusterReplicaSet, Labels, Obstacle, PodState, WorkloadPod } from './pods.ts';
+import type { RouteWatch } from './routes.ts';
 
 export interface ClusterMachine {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** What features know about a NetworkPolicy. `services/monitor/src/watchers/network-policies.ts` reads it. */
-import type { Labels } from './pods.js';
+import type { Labels } from './pods.ts';
 
 export interface LabelRequirement {
   readonly key: string;

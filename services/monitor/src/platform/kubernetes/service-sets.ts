@@ -2,7 +2,7 @@
  * A connection to the address of a pod does not show which of the pod's Services the client has named. The target of such
  * an edge lists all Services that fit, as in `db/pg-r or pg-rw`, and leads to the pods that these Services share.
  */
-import type { ClusterService, WorkloadWatch } from './cluster.js';
+import type { ClusterService, WorkloadWatch } from './cluster.ts';
 
 const separator = ' or ';
 /** The limit of a target in the record of pod edges. */

@@ -1,7 +1,7 @@
 /** These tests only call a pure function. Nothing is sent to the listed addresses. */
 import { expect, it } from 'vitest';
-import { isAllowedAddress, isPrivateAddress } from './address-guard.js';
-import { addressesInHostsFile } from './resolve-host.js';
+import { isAllowedAddress, isPrivateAddress } from './address-guard.ts';
+import { addressesInHostsFile } from './resolve-host.ts';
 
 it.each([
   '169.254.0.0',

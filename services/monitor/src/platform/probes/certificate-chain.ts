@@ -1,8 +1,8 @@
 /** Chooses the certificate of a server's chain whose dates a probe reports. */
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate } from 'node:tls';
-import type { ProbeOutcome } from './outcomes.js';
-import type { CertificateDates } from './probes.js';
+import type { ProbeOutcome } from './outcomes.ts';
+import type { CertificateDates } from './probes.ts';
 
 /**
  * Returns the dates of a certificate that is expired or not yet valid. Without such a failure, returns the dates of the

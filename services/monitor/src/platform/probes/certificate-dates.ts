@@ -1,5 +1,5 @@
 /** Decides when the TLS certificate of a checked service needs renewal. */
-import type { CertificateDates } from './probes.js';
+import type { CertificateDates } from './probes.ts';
 
 /**
  * Warn when less than this fraction of a TLS certificate's lifetime is left. The limit is a fraction, because a fixed

@@ -1,5 +1,5 @@
 /** Keeps the cookies that a site sets during the redirects of one probe (RFC 6265). */
-import type { CheckTarget } from './target.js';
+import type { CheckTarget } from './target.ts';
 
 interface Cookie {
   readonly pair: string;

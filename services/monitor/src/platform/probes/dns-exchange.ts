@@ -1,9 +1,9 @@
 /** The query of a DNS check. */
 import { isIP } from 'node:net';
 import { canonicalIp, formatHostPort } from '@starling/runtime';
-import type { ProbeOutcome } from './outcomes.js';
-import type { Probe } from './probe.js';
-import { createResolver } from './resolve-host.js';
+import type { ProbeOutcome } from './outcomes.ts';
+import type { Probe } from './probe.ts';
+import { createResolver } from './resolve-host.ts';
 
 type DnsRecord = string | readonly string[] | Readonly<Record<string, string | number>>;
 

@@ -1,6 +1,6 @@
 /** Keeps the names in an error page on the probing machine, unless the operator has set `STARLING_LOGS`. */
-import { keepCommonWords } from '../foreign-text.js';
-import type { Probes, ProbeResult } from './probes.js';
+import { keepCommonWords } from '../foreign-text.ts';
+import type { Probes, ProbeResult } from './probes.ts';
 
 export function withErrorPageGate(probes: Probes, mayQuoteNames: boolean): Probes {
   if (mayQuoteNames) return probes;

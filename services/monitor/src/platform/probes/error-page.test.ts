@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { quoteErrorPage } from './error-page.js';
+import { quoteErrorPage } from './error-page.ts';
 
 const page = (title: string, body: string): string =>
   `<!DOCTYPE html>\n<html><head><title>${title}</title>\n<style>body > p { color: #444 }</style></head>\n<body id="error-page">\n${body}</body></html>`;

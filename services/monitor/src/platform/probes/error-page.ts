@@ -1,6 +1,6 @@
 /** Finds the sentence of an error page that says why the server fails, such as `Error establishing a database connection`. */
 import { STATUS_CODES } from 'node:http';
-import { quoteForeignText } from '../foreign-text.js';
+import { quoteForeignText } from '../foreign-text.ts';
 
 /** An error page has its message near the top, after its styles. */
 export const maxErrorPageBytes = 32_768;

@@ -6,12 +6,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { hostName } from '@starling/contract';
 import { formatHostPort } from '@starling/runtime';
-import { CookieJar } from './cookie-jar.js';
-import { maxErrorPageBytes, quoteErrorPage } from './error-page.js';
-import { TextSearch, unpackBody } from './http-body.js';
-import type { ProbeOutcome } from './outcomes.js';
-import type { Probe } from './probe.js';
-import { type CheckTarget, parseTarget } from './target.js';
+import { CookieJar } from './cookie-jar.ts';
+import { maxErrorPageBytes, quoteErrorPage } from './error-page.ts';
+import { TextSearch, unpackBody } from './http-body.ts';
+import type { ProbeOutcome } from './outcomes.ts';
+import type { Probe } from './probe.ts';
+import { type CheckTarget, parseTarget } from './target.ts';
 
 /** A check reads at most this many bytes of a body, counted after decompression. */
 export const maxBodyBytes = 1_048_576;

@@ -7,12 +7,12 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { createSecureContext } from 'node:tls';
 import zlib, { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createTestAuthority, type LeafOptions } from '../../../../../test/support/authority.js';
-import { validPolicy } from '../../core/policy/policy.fixture.js';
-import { maxBodyBytes, maxRedirects } from './http-exchange.js';
-import type { ProbeTools } from './probe.js';
-import { runProbe } from './run-probe.js';
-import type { ProbeRequest, ProbeResult } from './probes.js';
+import { createTestAuthority, type LeafOptions } from '../../../../../test/support/authority.ts';
+import { validPolicy } from '../../core/policy/policy.fixture.ts';
+import { maxBodyBytes, maxRedirects } from './http-exchange.ts';
+import type { ProbeTools } from './probe.ts';
+import { runProbe } from './run-probe.ts';
+import type { ProbeRequest, ProbeResult } from './probes.ts';
 
 const authority = await createTestAuthority();
 const trusted = createSecureContext({ ca: authority.root });

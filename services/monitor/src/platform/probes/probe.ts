@@ -11,13 +11,13 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls';
-import { decisiveDates } from './certificate-chain.js';
-import { expiringFromMs } from './certificate-dates.js';
-import { checkTypes } from './check-types.js';
-import type { ProbeOutcome } from './outcomes.js';
-import type { CertificateDates, ProbeRequest, ProbeResult } from './probes.js';
-import { identityAfterHandshake, identityDuringHandshake, type ServerIdentity } from './server-identity.js';
-import type { CheckTarget } from './target.js';
+import { decisiveDates } from './certificate-chain.ts';
+import { expiringFromMs } from './certificate-dates.ts';
+import { checkTypes } from './check-types.ts';
+import type { ProbeOutcome } from './outcomes.ts';
+import type { CertificateDates, ProbeRequest, ProbeResult } from './probes.ts';
+import { identityAfterHandshake, identityDuringHandshake, type ServerIdentity } from './server-identity.ts';
+import type { CheckTarget } from './target.ts';
 
 export interface ProbeTools {
   readonly userAgent: string;

@@ -2,9 +2,9 @@
  * The one interface through which features probe other machines (the need `probes`). system-probes.ts implements the
  * interface with sockets, and a test replaces it by made-up services.
  */
-import type { DnsQuery, DnsResult } from './dns.js';
-import type { ProbeOutcome } from './outcomes.js';
-import type { CheckTarget } from './target.js';
+import type { DnsQuery, DnsResult } from './dns.ts';
+import type { ProbeOutcome } from './outcomes.ts';
+import type { CheckTarget } from './target.ts';
 
 /** The result of a probe that has not tested its service. */
 export const noResult: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };

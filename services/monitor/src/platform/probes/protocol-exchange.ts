@@ -3,8 +3,8 @@
  * request at all. The request has no header, because Redis logs a line with `Host:` as an attack.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ProbeOutcome } from './outcomes.js';
-import type { Probe } from './probe.js';
+import type { ProbeOutcome } from './outcomes.ts';
+import type { Probe } from './probe.ts';
 
 const greetingMs = 1_000;
 const statusLineLength = 'HTTP/1.1 200'.length;

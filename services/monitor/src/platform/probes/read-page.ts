@@ -1,7 +1,7 @@
 /** Streams a large page, such as the metrics of a router, so that the node never holds the whole page. */
 import { get } from 'node:http';
-import type { ProbeTools } from './probe.js';
-import { type PageRequest, refusedPage } from './probes.js';
+import type { ProbeTools } from './probe.ts';
+import { type PageRequest, refusedPage } from './probes.ts';
 
 /** Resolves to null, or to a reason that has no address. */
 export function readPage(

@@ -5,7 +5,7 @@
 import { createSocket } from 'node:dgram';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { createResolver, type NameSources, resolveHost } from './resolve-host.js';
+import { createResolver, type NameSources, resolveHost } from './resolve-host.ts';
 
 const responseCodes = { SERVFAIL: 2, NXDOMAIN: 3, REFUSED: 5 };
 /** For each name, the last byte of its address in 192.0.2.0/24, or an error. The name `*` stands for all other names. */

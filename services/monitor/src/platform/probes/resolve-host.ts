@@ -7,7 +7,7 @@ import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { readOptionalTextFile } from '@starling/runtime';
-import { parseResolvConf, type ResolverConfiguration } from './resolv-conf.js';
+import { parseResolvConf, type ResolverConfiguration } from './resolv-conf.ts';
 
 const missingNameCodes: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA', 'EBADNAME']);
 /** A DNS server without internet access gives these errors for a name that resolves only with another search domain. */

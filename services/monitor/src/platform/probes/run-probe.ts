@@ -1,11 +1,11 @@
 /** Runs a probe with the exchange of its type. An exchange is loaded on first use, so a node without checks does not pay for it. */
-import { checkTypes } from './check-types.js';
-import { type Exchange, Probe, type ProbeTools } from './probe.js';
-import type { ProbeRequest, ProbeResult } from './probes.js';
+import { checkTypes } from './check-types.ts';
+import { type Exchange, Probe, type ProbeTools } from './probe.ts';
+import type { ProbeRequest, ProbeResult } from './probes.ts';
 
-const get = loadedOnce(async () => (await import('./http-exchange.js')).exchangeHttp);
-const query = loadedOnce(async () => (await import('./dns-exchange.js')).exchangeDns);
-const ask = loadedOnce(async () => (await import('./protocol-exchange.js')).exchangeProtocolQuestion);
+const get = loadedOnce(async () => (await import('./http-exchange.ts')).exchangeHttp);
+const query = loadedOnce(async () => (await import('./dns-exchange.ts')).exchangeDns);
+const ask = loadedOnce(async () => (await import('./protocol-exchange.ts')).exchangeProtocolQuestion);
 const open: Exchange = (probe) => probe.open(probe.request.target).then(() => 'passed');
 const exchanges: Record<keyof typeof checkTypes, Exchange> = {
   http: get,

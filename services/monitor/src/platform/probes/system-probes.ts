@@ -1,14 +1,14 @@
 /** Implements `Probes` with the sockets and the name service of this machine. */
 import { constants, type X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
-import { isAllowedAddress, isPrivateAddress } from './address-guard.js';
-import { namesOf, portsOf, queryDns } from './dns.js';
-import type { ProbeTools } from './probe.js';
-import { readPage } from './read-page.js';
-import { runProbe } from './run-probe.js';
-import type { Probes } from './probes.js';
-import { resolveHost } from './resolve-host.js';
-import { trustedCertificates, trustedContext } from './trusted-context.js';
+import { isAllowedAddress, isPrivateAddress } from './address-guard.ts';
+import { namesOf, portsOf, queryDns } from './dns.ts';
+import type { ProbeTools } from './probe.ts';
+import { readPage } from './read-page.ts';
+import { runProbe } from './run-probe.ts';
+import type { Probes } from './probes.ts';
+import { resolveHost } from './resolve-host.ts';
+import { trustedCertificates, trustedContext } from './trusted-context.ts';
 
 export function openSystemProbes(version: string, replacements: Partial<ProbeTools> = {}): Probes {
   // The trusted CA certificates take memory, so they are loaded only when the first probe needs TLS.

@@ -1,8 +1,8 @@
 /** Parses the URL that a probe asks for. */
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { isAllowedAddress } from './address-guard.js';
-import { checkTypes } from './check-types.js';
+import { isAllowedAddress } from './address-guard.ts';
+import { checkTypes } from './check-types.ts';
 
 export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as const;
 

@@ -1,11 +1,11 @@
 /** Joins the lists of entrances of all nodes, so that every node gets the same checks from the same records. */
 import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../finder-view.js';
-import { append, watcherCount } from '../kubernetes/agreement.js';
-import { commonClusterNameOf } from '../kubernetes/cluster-names.js';
-import { workloadsKind } from '../kubernetes/workloads-record.js';
-import { isAbsent, isLostNode } from '../side.js';
+import type { FinderView } from '../finder-view.ts';
+import { append, watcherCount } from '../kubernetes/agreement.ts';
+import { commonClusterNameOf } from '../kubernetes/cluster-names.ts';
+import { workloadsKind } from '../kubernetes/workloads-record.ts';
+import { isAbsent, isLostNode } from '../side.ts';
 import {
   type Entrance,
   entranceCountOf,
@@ -14,7 +14,7 @@ import {
   hostScope,
   isFailing,
   maxListedEntrances,
-} from './record.js';
+} from './record.ts';
 
 export interface AgreedEntrance {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** What the sources of entrances (entrances/) hand to the checks, which request the entrances (checks/own-entrances.ts). */
-import type { Entrance, UnwatchedSite } from './record.js';
+import type { Entrance, UnwatchedSite } from './record.ts';
 import type { TcpPort } from '@starling/telemetry/machine/engine-api';
 
 /** An address at which the owner has declared that visitors arrive by HTTP. */

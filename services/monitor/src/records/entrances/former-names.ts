@@ -7,9 +7,9 @@
  */
 import type { NodeId } from '@starling/gossip/format';
 import { declarerOf } from '@starling/contract';
-import type { FinderView } from '../finder-view.js';
-import type { AgreedEntrance } from './agreed.js';
-import { type Entrance, entrancesKind } from './record.js';
+import type { FinderView } from '../finder-view.ts';
+import type { AgreedEntrance } from './agreed.ts';
+import { type Entrance, entrancesKind } from './record.ts';
 
 type View = Pick<FinderView, 'nameOf' | 'record'>;
 

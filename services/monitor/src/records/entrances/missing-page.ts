@@ -1,5 +1,5 @@
 /** A probe that has never got a page may not reach the application behind its site. */
-import type { AgreedEntrance } from './agreed.js';
+import type { AgreedEntrance } from './agreed.ts';
 
 /** Returns what the probes get in place of a page, or undefined if any prober knows a page. */
 export function describeMissingPage({ probers }: AgreedEntrance): string | undefined {

@@ -1,5 +1,5 @@
 /** Decides which sites have a name that a node outside their cluster may request. */
-import type { Entrance } from './record.js';
+import type { Entrance } from './record.ts';
 
 const domainName = /^(?:[a-z\d][a-z\d-]*\.)+[a-z][a-z\d-]*$/;
 const privateDomain = /\.(?:arpa|home|internal|lan|local|localdomain|localhost|svc)$/;

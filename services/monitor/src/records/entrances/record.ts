@@ -4,8 +4,8 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
-import { maxCounterTag, maxCounterTags } from './counter-tags.js';
-import { scopeField } from '../kubernetes/reports.js';
+import { maxCounterTag, maxCounterTags } from './counter-tags.ts';
+import { scopeField } from '../kubernetes/reports.ts';
 
 /** The scope of the sites that one host declares. Any other scope names a Kubernetes cluster. */
 export const hostScope = '';

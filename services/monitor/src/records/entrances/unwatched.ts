@@ -1,8 +1,8 @@
 /** Joins what the nodes publish beside their entrances: the sites that are not watched, and the ingress controllers. */
 import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../finder-view.js';
-import { type EntranceList, entrancesKind, hostScope, type UnwatchedSite } from './record.js';
+import type { FinderView } from '../finder-view.ts';
+import { type EntranceList, entrancesKind, hostScope, type UnwatchedSite } from './record.ts';
 
 type View = Pick<FinderView, 'nodes' | 'record'>;
 

@@ -3,9 +3,9 @@
  * API, and two of them must agree, so that one dishonest node can neither invent nor hide a finding.
  */
 import type { NodeStatus } from '@starling/contract';
-import { splitReason } from '../earlier-texts.js';
-import type { FinderView } from '../finder-view.js';
-import type { Report, ReportIdentity, WatcherKind, WatcherRecord } from './reports.js';
+import { splitReason } from '../earlier-texts.ts';
+import type { FinderView } from '../finder-view.ts';
+import type { Report, ReportIdentity, WatcherKind, WatcherRecord } from './reports.ts';
 
 export interface ScopeMember<State extends string> {
   readonly node: Pick<NodeStatus, 'id' | 'state' | 'ageSeconds' | 'clockOffsetSeconds'>;

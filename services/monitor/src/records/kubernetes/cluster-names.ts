@@ -1,8 +1,8 @@
 /** Connects the scope by which records identify a Kubernetes cluster with the name that its owner has given the cluster. */
 import { groupBy, kubernetesClusterOf, type NodeStatus } from '@starling/contract';
 import { derived } from '@starling/telemetry/records/derived';
-import type { FinderView } from '../finder-view.js';
-import { machinesKind } from './machines-record.js';
+import type { FinderView } from '../finder-view.ts';
+import { machinesKind } from './machines-record.ts';
 
 /** Returns the cluster name that most of the nodes have, so that one node cannot rename its cluster. */
 export function commonClusterNameOf(nodes: readonly NodeStatus[]): string | undefined {

@@ -11,7 +11,7 @@ import {
   scopeField,
   type WatcherKind,
   type WatcherRecord,
-} from './reports.js';
+} from './reports.ts';
 
 /**
  * What Kubernetes reports about a machine:

@@ -1,13 +1,13 @@
 /** Pod edges records (kind 115): the Services that the workloads of one machine use (PROTOCOL 4.17). */
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../finder-view.js';
+import type { FinderView } from '../finder-view.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { portField } from '../served-ports.js';
-import { append } from './agreement.js';
+import { portField } from '../served-ports.ts';
+import { append } from './agreement.ts';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 import { derived } from '@starling/telemetry/records/derived';
-import { isFailing, type Use } from '../used-ports.js';
+import { isFailing, type Use } from '../used-ports.ts';
 
 export interface ServiceUse extends Pick<Use, 'port' | 'state' | 'sinceMs' | 'isRefused' | 'awaitsServer'> {
   /** The Service, as `namespace/name`. */

@@ -4,8 +4,8 @@
  */
 import { formatCount, listOf } from '@starling/contract';
 import { truncateText } from '@starling/gossip/format';
-import { type ChangeFacts, declaredTypes, type FieldChange, undos } from './declared-change.js';
-import type { ReportedObstacle, ReportFacts } from './report-facts.js';
+import { type ChangeFacts, declaredTypes, type FieldChange, undos } from './declared-change.ts';
+import type { ReportedObstacle, ReportFacts } from './report-facts.ts';
 
 export const maxReasonBytes = 120;
 const maxManagerLength = 26;

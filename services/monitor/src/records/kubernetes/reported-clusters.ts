@@ -1,10 +1,10 @@
 /** The workloads, Services and machines of each Kubernetes cluster, as far as the watchers of the cluster agree. */
 import { derived } from '@starling/telemetry/records/derived';
-import type { FinderView } from '../finder-view.js';
-import { agreeOnReports, membersByScope } from './agreement.js';
-import { machinesKind } from './machines-record.js';
-import type { ClusterState, ReportedService, ReportedWorkload, WorkloadAccess } from './workload-types.js';
-import { readClusterState, type WorkloadReport, workloadsKind } from './workloads-record.js';
+import type { FinderView } from '../finder-view.ts';
+import { agreeOnReports, membersByScope } from './agreement.ts';
+import { machinesKind } from './machines-record.ts';
+import type { ClusterState, ReportedService, ReportedWorkload, WorkloadAccess } from './workload-types.ts';
+import { readClusterState, type WorkloadReport, workloadsKind } from './workloads-record.ts';
 
 export interface ReportedCluster extends ClusterState {
   readonly scope: string;

@@ -3,9 +3,9 @@
  * Starling node of that machine.
  */
 import { groupBy, type NodeStatus } from '@starling/contract';
-import type { FinderView } from '../finder-view.js';
-import { agreeOnReports, membersByScope } from './agreement.js';
-import { type MachineReport, machinesKind } from './machines-record.js';
+import type { FinderView } from '../finder-view.ts';
+import { agreeOnReports, membersByScope } from './agreement.ts';
+import { type MachineReport, machinesKind } from './machines-record.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 export interface ReportedMachine extends MachineReport {

@@ -1,8 +1,8 @@
 /** The form of the records in which the few watchers of the Kubernetes API tell all nodes what they see (PROTOCOL 4.17). */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { type Field, field } from '@starling/telemetry/records/fields';
-import type { ReportFacts } from './report-facts.js';
-import { maxReasonBytes } from './report-texts.js';
+import type { ReportFacts } from './report-facts.ts';
+import { maxReasonBytes } from './report-texts.ts';
 
 export interface Report<State extends string = string> {
   /** The name of a Node object, or a workload as `namespace/name`. */

@@ -2,8 +2,8 @@
  * What the watchers of a Kubernetes cluster say about its workloads, Services and machines. workloads-record.ts writes these
  * types into the record `workloads`, and reads them back. Workloads, CronJobs and Services are named `namespace/name`.
  */
-import type { ChangeFacts, DeclaredChange } from './declared-change.js';
-import type { PodFacts } from './report-facts.js';
+import type { ChangeFacts, DeclaredChange } from './declared-change.ts';
+import type { PodFacts } from './report-facts.ts';
 
 export interface Fault {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { type ChangeFacts, noDetails } from './declared-change.js';
-import type { BlockedMachine, CronJobFailure, ServiceFault, WorkloadProblem } from './workload-types.js';
+import { type ChangeFacts, noDetails } from './declared-change.ts';
+import type { BlockedMachine, CronJobFailure, ServiceFault, WorkloadProblem } from './workload-types.ts';
 import {
   readClusterState,
   readHistory,
@@ -11,7 +11,7 @@ import {
   type WorkloadReport,
   workloadsKind,
   workloadStates,
-} from './workloads-record.js';
+} from './workloads-record.ts';
 
 const atMs = 1_795_521_600_000;
 const fault = { isOverdue: true, sinceMs: atMs, reason: 'words' };
@@ -129,7 +129,7 @@ const knowledge = new RegExp(
 it.each([
   ["reports.some(({ state }) => state === 'rollout')", true],
   ["const states = ['died', 'stuck'];", true],
-  ["import { fact, workloadsKind } from './workloads-record.js';", true],
+  ["import { fact, workloadsKind } from './workloads-record.ts';", true],
   ["events.find(({ type }) => type === 'rollout')", false],
 ])('the code %s knows a state: %s', (code, isKnowing) => {
   expect(knowledge.test(code)).toBe(isKnowing);
@@ -140,7 +140,7 @@ it('no other file that handles the reports knows their states', () => {
   const handlers = readdirSync(sources, { recursive: true, encoding: 'utf8' })
     .filter((file) => /(?<!\.test|\.fixture|workloads-record)\.ts$/.test(file))
     .map((file) => ({ file, code: readFileSync(join(sources, file), 'utf8') }))
-    .filter(({ code }) => /\/(?:workloads-record|reported-clusters|reports)\.js'|interface WatcherKind/.test(code));
+    .filter(({ code }) => /\/(?:workloads-record|reported-clusters|reports)\.ts'|interface WatcherKind/.test(code));
   const violations = handlers.flatMap(
     ({ file, code }) => knowledge.exec(code)?.map((text) => `${file}: ${text}`) ?? [],
   );

@@ -7,9 +7,9 @@
  */
 import { groupBy } from '@starling/contract';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { changeOfReport, isScaledToZeroIn, podFactsOf } from '../earlier-texts.js';
-import type { ChangeFacts } from './declared-change.js';
-import { reportFactsField } from './report-facts.js';
+import { changeOfReport, isScaledToZeroIn, podFactsOf } from '../earlier-texts.ts';
+import type { ChangeFacts } from './declared-change.ts';
+import { reportFactsField } from './report-facts.ts';
 import {
   maxRecordBytes,
   maxReports,
@@ -19,7 +19,7 @@ import {
   scopeField,
   type WatcherKind,
   type WatcherRecord,
-} from './reports.js';
+} from './reports.ts';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import type {
   AwaitedService,
@@ -36,7 +36,7 @@ import type {
   WorkloadAccess,
   WorkloadEvent,
   WorkloadProblem,
-} from './workload-types.js';
+} from './workload-types.ts';
 
 /**
  * What a report says about the workload in its `name`:

@@ -4,11 +4,11 @@
  */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { PolicyInForce } from '../../core/policy/policy.js';
-import { policyStatusKind } from '../../core/policy/record.js';
-import { isSelected } from '../../core/policy/selector.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { PolicyInForce } from '../../core/policy/policy.ts';
+import { policyStatusKind } from '../../core/policy/record.ts';
+import { isSelected } from '../../core/policy/selector.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 
 export const probersPerCheck = 3;
 const hashedIdDigits = 16;

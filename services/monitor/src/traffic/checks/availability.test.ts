@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
-import { Availability, availabilityFile } from './availability.js';
-import { SiteTimelines } from './site-timelines.js';
-import type { CheckVerdict } from './verdicts.js';
+import { Availability, availabilityFile } from './availability.ts';
+import { SiteTimelines } from './site-timelines.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 const view = { asOf: {}, nodes: [] } as unknown as FinderView;
 

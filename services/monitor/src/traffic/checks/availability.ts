@@ -6,13 +6,13 @@
  * histories of its peers, and so does each side of a split when the split heals (slot-merge.ts).
  */
 import { BoundedMap } from '@starling/gossip';
-import { maxChecks } from '../../core/policy/limits.js';
-import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
+import { maxChecks } from '../../core/policy/limits.ts';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { type SpanName, spanNames, type Totals } from './record.js';
-import { type GoodTimes, noteGoodTime } from './counted-harm.js';
-import { mergeSlots, type Slot } from './slot-merge.js';
-import type { Period } from './timeline.js';
+import { type SpanName, spanNames, type Totals } from './record.ts';
+import { type GoodTimes, noteGoodTime } from './counted-harm.ts';
+import { mergeSlots, type Slot } from './slot-merge.ts';
+import type { Period } from './timeline.ts';
 
 /** The index of a slot in `calendar` counts the months in UTC since the year 0. Files before 0.7.0 have no such slots. */
 type History = Record<SpanName, Slot[]> &

@@ -1,8 +1,8 @@
 /** Enters the published counts of a site's real requests into the site's timeline, and remembers when they were good. */
-import type { PassSeries } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { type Alarm, type PlacedCounter, stepMs, sumOf } from '../../records/request-counts.js';
-import type { Evidence, RequestHarm, Timeline } from './timeline.js';
+import type { PassSeries } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { type Alarm, type PlacedCounter, stepMs, sumOf } from '../../records/request-counts.ts';
+import type { Evidence, RequestHarm, Timeline } from './timeline.ts';
 
 /** The part of an open alarm that the timeline has. The times are Unix times by this node's clock. */
 interface Entered {

@@ -1,12 +1,12 @@
 import type { NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { type Entrance, type EntranceList, entrancesKind } from '../../records/entrances/record.js';
-import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
-import { excuseOf, noteOf } from '../entrances/changed-answers.js';
-import { type Circumstances, EntrancePast } from '../entrances/entrance-past.js';
-import { EntranceRequest } from '../entrances/entrance-request.js';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { type Entrance, type EntranceList, entrancesKind } from '../../records/entrances/record.ts';
+import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.ts';
+import { excuseOf, noteOf } from '../entrances/changed-answers.ts';
+import { type Circumstances, EntrancePast } from '../entrances/entrance-past.ts';
+import { EntranceRequest } from '../entrances/entrance-request.ts';
 
 const answer = (status: number, more: Partial<ProbeResult> = {}): ProbeResult => ({
   outcome: status === 0 ? 'refused' : status < 500 ? 'passed' : 'wrong-status',

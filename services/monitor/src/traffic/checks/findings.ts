@@ -3,31 +3,31 @@
  * finding id `check:<name>`, so that no "resolved" message is sent just because a fault changes or results are missing.
  */
 import { type Finding, formatTimestamp, groupByEach, listOf, type NodeStatus, unableTo } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { subjectId } from '../../core/causes/subject.js';
-import { isSelected } from '../../core/policy/selector.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { outcomes } from '../../platform/probes/outcomes.js';
-import { expiringFromMs } from '../../platform/probes/certificate-dates.js';
-import type { CertificateDates } from '../../platform/probes/probes.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { subjectId } from '../../core/causes/subject.ts';
+import { isSelected } from '../../core/policy/selector.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { outcomes } from '../../platform/probes/outcomes.ts';
+import { expiringFromMs } from '../../platform/probes/certificate-dates.ts';
+import type { CertificateDates } from '../../platform/probes/probes.ts';
 import { derived } from '@starling/telemetry/records/derived';
 import { restartsKind } from '@starling/telemetry/records/restarts';
-import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.js';
-import { adaptToEntrance, routingFindings } from '../entrances/entrance-findings.js';
-import { hostedChecksKind } from './record.js';
-import { isOutside } from './own-line.js';
-import { awaitsUplinkTest, uplinkFindings } from './uplink.js';
-import type { VerdictMemory } from './verdict-memory.js';
-import { type CheckPlace, type CheckVerdict, localVerdictOf, roundMsOf } from './verdicts.js';
-import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
+import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.ts';
+import { adaptToEntrance, routingFindings } from '../entrances/entrance-findings.ts';
+import { hostedChecksKind } from './record.ts';
+import { isOutside } from './own-line.ts';
+import { awaitsUplinkTest, uplinkFindings } from './uplink.ts';
+import type { VerdictMemory } from './verdict-memory.ts';
+import { type CheckPlace, type CheckVerdict, localVerdictOf, roundMsOf } from './verdicts.ts';
+import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from './wording.ts';
 import {
   describeLocalCheck,
   statementOfCertificate,
   statementOfFault,
   statementOfVerdict,
   unknownState,
-} from './statements.js';
-import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
+} from './statements.ts';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.ts';
 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;

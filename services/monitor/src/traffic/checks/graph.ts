@@ -1,20 +1,20 @@
 /** What a check needs: its target's port, or the resolvers and routes of its probers if the probes did not get that far. */
 import { isLoopbackName, type NodeStatus } from '@starling/contract';
-import { assumedResolverOf } from '../../core/causes/graph.js';
-import { type GraphPart, type Need, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { isResolverFailure, isUnreached, outcomes } from '../../platform/probes/outcomes.js';
-import { routerHostsBySite } from '../../records/request-counts.js';
-import { isLost, needsInCluster, needsOfControllerPath } from '../entrances/entrance-findings.js';
-import { answersOnlyInside, innerProbesOf } from '../entrances/inner-probes.js';
-import { hostingNodeOf, outsideVerdicts } from './findings.js';
-import { probeHistoryPart } from './probe-history.js';
-import { lastPassesKind } from './record.js';
-import type { SiteTimelines } from './site-timelines.js';
-import { isOutside } from './own-line.js';
-import { isCutOff, uplinkFindings, uplinkSubject } from './uplink.js';
-import { type CheckPlace, type CheckVerdict, findEntry, localVerdictOf } from './verdicts.js';
+import { assumedResolverOf } from '../../core/causes/graph.ts';
+import { type GraphPart, type Need, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { isResolverFailure, isUnreached, outcomes } from '../../platform/probes/outcomes.ts';
+import { routerHostsBySite } from '../../records/request-counts.ts';
+import { isLost, needsInCluster, needsOfControllerPath } from '../entrances/entrance-findings.ts';
+import { answersOnlyInside, innerProbesOf } from '../entrances/inner-probes.ts';
+import { hostingNodeOf, outsideVerdicts } from './findings.ts';
+import { probeHistoryPart } from './probe-history.ts';
+import { lastPassesKind } from './record.ts';
+import type { SiteTimelines } from './site-timelines.ts';
+import { isOutside } from './own-line.ts';
+import { isCutOff, uplinkFindings, uplinkSubject } from './uplink.ts';
+import { type CheckPlace, type CheckVerdict, findEntry, localVerdictOf } from './verdicts.ts';
 
 export function checkGraph(
   verdictsOf: () => readonly CheckVerdict[],

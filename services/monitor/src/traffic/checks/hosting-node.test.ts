@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { hostingNodeOf } from './findings.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { hostingNodeOf } from './findings.ts';
 
 const nodes = [
   { id: 'short', name: 'DB-1', labels: {} },

@@ -1,4 +1,4 @@
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const checkKinds: FindingKinds = {
   'check-down': {

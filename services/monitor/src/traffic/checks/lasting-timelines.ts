@@ -1,10 +1,10 @@
 /** Stores the timelines of sites and hands them on, so that a restarted or new node shows the same last hour as its peers. */
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { SiteTimelines, SpansBySite } from './site-timelines.js';
-import { quorumOf } from './slot-merge.js';
-import { maxSpans, type RequestHarm, type Span } from './timeline.js';
+import type { SiteTimelines, SpansBySite } from './site-timelines.ts';
+import { quorumOf } from './slot-merge.ts';
+import { maxSpans, type RequestHarm, type Span } from './timeline.ts';
 
 interface StoredSpan extends Omit<Span, 'harms'> {
   readonly harms: Readonly<Record<string, RequestHarm>>;

@@ -18,40 +18,40 @@
  */
 import type { Result } from '@starling/gossip/format';
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
-import { policyStatusKind } from '../../core/policy/record.js';
-import type { FeatureContext, Provider } from '../../core/feature/feature.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { ProbeResult, Probes } from '../../platform/probes/probes.ts';
+import { policyStatusKind } from '../../core/policy/record.ts';
+import type { FeatureContext, Provider } from '../../core/feature/feature.ts';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/feature/needs.js';
-import { openEntranceSource, sourceSettings } from '../entrances/node.js';
-import type { SuccessesOf } from '../entrances/dead-ends.js';
+import type { Needs } from '../../core/feature/needs.ts';
+import { openEntranceSource, sourceSettings } from '../entrances/node.ts';
+import type { SuccessesOf } from '../entrances/dead-ends.ts';
 import { type CheckInfo, type CheckResult, type ChecksResponse, ProblemError, type SiteSpan } from '@starling/contract';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
-import { checkSettings, requestsPublicSites } from '../../core/policy/check-settings.js';
-import type { ExpectedPort } from '../../records/entrances/declaration.js';
-import { entrancesKind, hostScope } from '../../records/entrances/record.js';
-import { logSettings } from '../../platform/foreign-text/settings.js';
-import { withErrorPageGate } from '../../platform/probes/error-page-gate.js';
-import { probeSettings } from '../../platform/probes/settings.js';
-import { slotMs } from '../../platform/probes/strip.js';
-import { readAuthorities } from '../../platform/probes/trusted-context.js';
-import { isOverloaded } from '../../core/verdicts/overload.js';
-import { watchFile } from '../../core/feature/watch-file.js';
-import { availabilityFile } from './availability.js';
-import { withBalancedEntrances, withoutUnreachedEntrances } from '../entrances/entrance-findings.js';
-import { checkGraph } from './graph.js';
-import { keepTimelines } from './lasting-timelines.js';
-import { OwnChecks } from './own-checks.js';
-import { OwnEntrances } from '../entrances/own-entrances.js';
-import { blockedSiteFindings, brokenFromStartFindings } from '../entrances/host-findings.js';
-import { withInnerProbes } from '../entrances/inner-probes.js';
-import { HostMemory, pastsFile } from '../entrances/host-memory.js';
-import { PortConfirmer, reachedPortsFile } from '../entrances/port-confirmer.js';
-import { PublicSites } from '../entrances/public-sites.js';
-import { withProxyWarnings } from './proxy-warnings.js';
-import { CheckSeries } from './readings.js';
-import { RecentResults } from './recent-results.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
+import { checkSettings, requestsPublicSites } from '../../core/policy/check-settings.ts';
+import type { ExpectedPort } from '../../records/entrances/declaration.ts';
+import { entrancesKind, hostScope } from '../../records/entrances/record.ts';
+import { logSettings } from '../../platform/foreign-text/settings.ts';
+import { withErrorPageGate } from '../../platform/probes/error-page-gate.ts';
+import { probeSettings } from '../../platform/probes/settings.ts';
+import { slotMs } from '../../platform/probes/strip.ts';
+import { readAuthorities } from '../../platform/probes/trusted-context.ts';
+import { isOverloaded } from '../../core/verdicts/overload.ts';
+import { watchFile } from '../../core/feature/watch-file.ts';
+import { availabilityFile } from './availability.ts';
+import { withBalancedEntrances, withoutUnreachedEntrances } from '../entrances/entrance-findings.ts';
+import { checkGraph } from './graph.ts';
+import { keepTimelines } from './lasting-timelines.ts';
+import { OwnChecks } from './own-checks.ts';
+import { OwnEntrances } from '../entrances/own-entrances.ts';
+import { blockedSiteFindings, brokenFromStartFindings } from '../entrances/host-findings.ts';
+import { withInnerProbes } from '../entrances/inner-probes.ts';
+import { HostMemory, pastsFile } from '../entrances/host-memory.ts';
+import { PortConfirmer, reachedPortsFile } from '../entrances/port-confirmer.ts';
+import { PublicSites } from '../entrances/public-sites.ts';
+import { withProxyWarnings } from './proxy-warnings.ts';
+import { CheckSeries } from './readings.ts';
+import { RecentResults } from './recent-results.ts';
 import {
   addCheckMetrics,
   type OwnVerdict,
@@ -60,14 +60,14 @@ import {
   reportTotals,
   reportUnlisted,
   withTimeline,
-} from './report.js';
-import { entrancesFile } from '../entrances/saved-entrances.js';
+} from './report.ts';
+import { entrancesFile } from '../entrances/saved-entrances.ts';
 import { noteBlindSpot, unprobedSubject } from '@starling/telemetry/records/blind-spots';
-import { reportUnwatched } from '../entrances/unwatched-report.js';
-import { votesFile } from './saved-votes.js';
-import { maxSecretsBytes, Secrets } from './secrets.js';
-import { quorumOf } from './slot-merge.js';
-import { trialHandler, trialSettings } from './trial.js';
+import { reportUnwatched } from '../entrances/unwatched-report.ts';
+import { votesFile } from './saved-votes.ts';
+import { maxSecretsBytes, Secrets } from './secrets.ts';
+import { quorumOf } from './slot-merge.ts';
+import { trialHandler, trialSettings } from './trial.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 function readEntranceMode(text: string): Result<'notify' | 'show' | 'off'> {

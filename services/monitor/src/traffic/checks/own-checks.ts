@@ -6,29 +6,29 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Finding, type NodeStatus, startMsOf, zoneOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { canonicalIp, type Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf, type FinderView, finderViewOf, type FindingDraft } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { PolicyInForce } from '../../core/policy/policy.js';
-import type { TestTimeOf } from '../../core/causes/harm-search.js';
-import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import { withExpiredCertificates } from '../../records/expired-certificates.js';
-import { Assigner, type Assignment } from './assignment.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { Availability, type Histories, type MonthTotals } from './availability.js';
-import { hasUnnamedSites } from '../entrances/entrance-findings.js';
-import { EntranceVerdicts } from '../entrances/entrance-verdicts.js';
-import { innerNameOf, withReachedSites } from '../entrances/inner-probes.js';
-import { checkFindings, outsideVerdicts } from './findings.js';
-import type { OwnEntrances } from '../entrances/own-entrances.js';
-import type { PublicSites } from '../entrances/public-sites.js';
-import { VerdictMemory } from './verdict-memory.js';
-import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
-import { probeFromSide } from './own-line.js';
-import { isServedOnlyHere } from './own-sites.js';
-import { type Side, sideOf } from '../../records/side.js';
-import { RaisedRates } from './raised-rates.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf, type FinderView, finderViewOf, type FindingDraft } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import type { PolicyInForce } from '../../core/policy/policy.ts';
+import type { TestTimeOf } from '../../core/causes/harm-search.ts';
+import { parseSubject, subjectId } from '../../core/causes/subject.ts';
+import { withExpiredCertificates } from '../../records/expired-certificates.ts';
+import { Assigner, type Assignment } from './assignment.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { Availability, type Histories, type MonthTotals } from './availability.ts';
+import { hasUnnamedSites } from '../entrances/entrance-findings.ts';
+import { EntranceVerdicts } from '../entrances/entrance-verdicts.ts';
+import { innerNameOf, withReachedSites } from '../entrances/inner-probes.ts';
+import { checkFindings, outsideVerdicts } from './findings.ts';
+import type { OwnEntrances } from '../entrances/own-entrances.ts';
+import type { PublicSites } from '../entrances/public-sites.ts';
+import { VerdictMemory } from './verdict-memory.ts';
+import { type EarlierVote, Prober, type CheckProberOptions } from './prober.ts';
+import { probeFromSide } from './own-line.ts';
+import { isServedOnlyHere } from './own-sites.ts';
+import { type Side, sideOf } from '../../records/side.ts';
+import { RaisedRates } from './raised-rates.ts';
 import {
   type CheckQuality,
   checkQualityKind,
@@ -38,16 +38,16 @@ import {
   hostedChecksKind,
   lastPassesKind,
   votesKind,
-} from './record.js';
-import { maxChecks } from '../../core/policy/limits.js';
-import { maxListedEntrances } from '../../records/entrances/record.js';
+} from './record.ts';
+import { maxChecks } from '../../core/policy/limits.ts';
+import { maxListedEntrances } from '../../records/entrances/record.ts';
 import type { State } from '@starling/telemetry/feature/state';
-import { OwnDelay } from '../../core/verdicts/own-delay.js';
-import type { SavedVotes } from './saved-votes.js';
-import { SiteTimelines } from './site-timelines.js';
-import { SteadyVotes } from './steady-votes.js';
-import { hasSeveralDomains, isCutOff } from './uplink.js';
-import { findQuality, findVote, type CheckVerdict, roundMsOf, verdictsOf } from './verdicts.js';
+import { OwnDelay } from '../../core/verdicts/own-delay.ts';
+import type { SavedVotes } from './saved-votes.ts';
+import { SiteTimelines } from './site-timelines.ts';
+import { SteadyVotes } from './steady-votes.ts';
+import { hasSeveralDomains, isCutOff } from './uplink.ts';
+import { findQuality, findVote, type CheckVerdict, roundMsOf, verdictsOf } from './verdicts.ts';
 
 export interface OwnChecksOptions extends Needs<
   'policy' | 'lastFindings' | 'lastGraph' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'

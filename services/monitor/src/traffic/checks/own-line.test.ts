@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mayBeOfOwnLine } from './own-line.js';
+import { mayBeOfOwnLine } from './own-line.ts';
 
 it.each([
   { line: 'works', isAlone: true, isDoubted: false },

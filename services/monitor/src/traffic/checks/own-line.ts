@@ -1,12 +1,12 @@
 /** Decides whether the line of this node's side may have caused a failed probe (records/side.ts). */
 import { isIP } from 'node:net';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { isPrivateAddress } from '../../platform/probes/address-guard.js';
-import { isUnreached } from '../../platform/probes/outcomes.js';
-import { noResult, type ProbeResult } from '../../platform/probes/probes.js';
-import { isLossProven, type Side } from '../../records/side.js';
-import type { CheckProberOptions, Prober } from './prober.js';
-import type { Vote } from './record.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
+import { isUnreached } from '../../platform/probes/outcomes.ts';
+import { noResult, type ProbeResult } from '../../platform/probes/probes.ts';
+import { isLossProven, type Side } from '../../records/side.ts';
+import type { CheckProberOptions, Prober } from './prober.ts';
+import type { Vote } from './record.ts';
 
 const privateName = /^[^.]*$|\.(?:local|localhost|localdomain|lan|home|internal|corp|arpa|svc)\.?$/;
 /** After a loss, an idle node is missed, and its checks move to other probers, within this time. */

@@ -1,8 +1,8 @@
 /** Decides which sites are down whenever the machine of this node is off. */
 import { isLoopbackName } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { hostingNodeOf } from './findings.js';
-import type { CheckVerdict } from './verdicts.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { hostingNodeOf } from './findings.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 export function isServedOnlyHere({ check, places }: CheckVerdict, view: FinderView): boolean {
   const self = view.asOf.node;

@@ -7,11 +7,11 @@
  * rate is not raised again for an hour.
  */
 import type { Now } from '@starling/gossip';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { isConclusive, isFailure } from '../../platform/probes/outcomes.js';
-import { type Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.js';
-import type { ProbeFailure, Vote } from './record.js';
-import { mayEndPartly, Recovery, relapseMs } from './recovery.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { isConclusive, isFailure } from '../../platform/probes/outcomes.ts';
+import { type Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.ts';
+import type { ProbeFailure, Vote } from './record.ts';
+import { mayEndPartly, Recovery, relapseMs } from './recovery.ts';
 
 /** The shortest delay between two probes. */
 export const minDelayMs = 100;

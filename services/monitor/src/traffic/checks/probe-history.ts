@@ -1,9 +1,9 @@
 /** Tells other features when a harmed site was last seen to be good, what declares the site, and which routers its probes pass. */
-import { type GraphPart, type PassSeries, type Subject, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { lastPassesKind } from './record.js';
-import type { SiteTimelines } from './site-timelines.js';
-import { type CheckPlace, type CheckVerdict, findEntry } from './verdicts.js';
+import { type GraphPart, type PassSeries, type Subject, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { lastPassesKind } from './record.ts';
+import type { SiteTimelines } from './site-timelines.ts';
+import { type CheckPlace, type CheckVerdict, findEntry } from './verdicts.ts';
 
 export function probeHistoryPart(
   verdictOf: (subject: Subject) => CheckVerdict | undefined,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { validPolicy } from '../../core/policy/policy.fixture.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { OwnDelay } from '../../core/verdicts/own-delay.js';
-import { Prober } from './prober.js';
+import { validPolicy } from '../../core/policy/policy.fixture.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { OwnDelay } from '../../core/verdicts/own-delay.ts';
+import { Prober } from './prober.ts';
 
 const noAnswer = 0;
 

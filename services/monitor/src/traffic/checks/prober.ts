@@ -1,16 +1,16 @@
 /** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
 import type { Now } from '@starling/gossip';
 import type { Task as ScheduledTask } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { isConclusive, isFailure, isResolverFailure } from '../../platform/probes/outcomes.js';
-import { noResult, type ProbeResult } from '../../platform/probes/probes.js';
-import { Attempts } from '../../core/verdicts/attempts.js';
-import type { OwnDelay, ServiceTimeOf } from '../../core/verdicts/own-delay.js';
-import { goodQuality, hasLevelChanged, type Quality } from '../../core/verdicts/quality.js';
-import { minDelayMs, Pace, shortestIntervalMsOf, type Suspicion, unansweredMsOf } from './pace.js';
-import type { CheckQuality, ErrorPage, LastPass, ProbeFailure, Vote, Votes } from './record.js';
-import { emptyStrip, markStrip, shiftStrip } from '../../platform/probes/strip.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { isConclusive, isFailure, isResolverFailure } from '../../platform/probes/outcomes.ts';
+import { noResult, type ProbeResult } from '../../platform/probes/probes.ts';
+import { Attempts } from '../../core/verdicts/attempts.ts';
+import type { OwnDelay, ServiceTimeOf } from '../../core/verdicts/own-delay.ts';
+import { goodQuality, hasLevelChanged, type Quality } from '../../core/verdicts/quality.ts';
+import { minDelayMs, Pace, shortestIntervalMsOf, type Suspicion, unansweredMsOf } from './pace.ts';
+import type { CheckQuality, ErrorPage, LastPass, ProbeFailure, Vote, Votes } from './record.ts';
+import { emptyStrip, markStrip, shiftStrip } from '../../platform/probes/strip.ts';
 
 /** A check result from the time before this node began to run the check. `atMs` is when the result was published. */
 export interface EarlierVote {

@@ -1,11 +1,11 @@
 /** Docker's proxy accepts every connection, even if the program in the container no longer listens. */
 import type { CheckInfo } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
-import { hostingNodeOf } from './findings.js';
-import type { CheckVerdict } from './verdicts.js';
+import { hostingNodeOf } from './findings.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 const proxyWarning =
   "no proof that the service works: Docker's proxy accepts connections for a container that does not listen";

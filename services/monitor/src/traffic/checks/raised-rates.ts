@@ -2,7 +2,7 @@
  * Limits how many entrances one node probes at the raised rate. An overload makes single probes of all entrances fail, and
  * twelve times as many probes of each entrance would feed that overload.
  */
-import type { Suspicion } from './pace.js';
+import type { Suspicion } from './pace.ts';
 
 /** Suspicions of other probers have further places, so that a majority can agree on the same entrances. */
 const maxRaised = { own: 2, followed: 4 } as const;

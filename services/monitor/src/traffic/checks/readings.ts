@@ -3,8 +3,8 @@
  * which have no room for 100 checks.
  */
 import { type SeriesMetric, type SeriesReading, sitesSource } from '@starling/telemetry/series/series';
-import { isConclusive } from '../../platform/probes/outcomes.js';
-import type { Vote } from './record.js';
+import { isConclusive } from '../../platform/probes/outcomes.ts';
+import type { Vote } from './record.ts';
 
 export interface CheckResultOfNode {
   readonly check: { readonly name: string };

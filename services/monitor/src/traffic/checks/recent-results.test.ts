@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { RecentResults } from './recent-results.js';
-import type { CheckVerdict } from './verdicts.js';
+import { RecentResults } from './recent-results.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 const shop = (...states: string[]) =>
   [

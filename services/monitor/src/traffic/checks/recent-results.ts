@@ -1,6 +1,6 @@
 /** Keeps the results of each check for about two hours, for the charts of the web UI. The results are not stored. */
 import type { CheckResult } from '@starling/contract';
-import type { CheckVerdict } from './verdicts.js';
+import type { CheckVerdict } from './verdicts.ts';
 
 const maxResults = 360;
 /** A result is kept at this interval, and at once if the share of the failing nodes changes. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Vote, votesKind } from './record.js';
+import { type Vote, votesKind } from './record.ts';
 
 const votesOf = (outcomes: readonly Vote['outcome'][]) => ({
   atMs: 0,

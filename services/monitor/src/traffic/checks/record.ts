@@ -4,13 +4,13 @@
  */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { maxChecks } from '../../core/policy/limits.js';
-import { maxListedEntrances } from '../../records/entrances/record.js';
-import { isFailure, outcomeCodes, type ProbeOutcome } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
+import { maxChecks } from '../../core/policy/limits.ts';
+import { maxListedEntrances } from '../../records/entrances/record.ts';
+import { isFailure, outcomeCodes, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type Quality, qualityField } from '../../core/verdicts/quality.js';
-import { stripSlots } from '../../platform/probes/strip.js';
+import { type Quality, qualityField } from '../../core/verdicts/quality.ts';
+import { stripSlots } from '../../platform/probes/strip.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface Vote extends ProbeResult {

@@ -2,8 +2,8 @@
  * Decides when passing probes end an outage. Behind a balancer, one passing probe shows only that one replica works. So the prober
  * repeats that probe quickly, and its vote stays "down" until enough probes in a row have passed, or the check is found unreliable.
  */
-import type { Quality } from '../../core/verdicts/quality.js';
-import type { Vote } from './record.js';
+import type { Quality } from '../../core/verdicts/quality.ts';
+import type { Vote } from './record.ts';
 
 /** After a relapse, as many passes are needed as end a suspicion of scattered failures (core/verdicts/attempts.ts). */
 const neededPasses = { atFirst: 5, afterRelapse: 30 } as const;

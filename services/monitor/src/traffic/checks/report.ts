@@ -1,19 +1,19 @@
 /** Presents the results of service checks to the HTTP API and to Prometheus. */
 import { type CheckInfo, type ChecksResponse, formatCount, printable, type SiteSpan, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
-import type { FinderView } from '../../core/findings/finder.js';
-import { type SpanName, spanNames, type Totals } from './record.js';
-import { noteOf } from '../entrances/changed-answers.js';
-import { isExpiring } from './findings.js';
-import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
-import { allFormerNamesOf } from '../../records/entrances/former-names.js';
-import { entrancesKind, maxListedEntrances } from '../../records/entrances/record.js';
-import { clusterNames } from '../../records/kubernetes/cluster-names.js';
-import { formatShare, reportRequests } from '../../records/request-counts.js';
-import { outcomes } from '../../platform/probes/outcomes.js';
-import { emptyStrip, shiftStrip } from '../../platform/probes/strip.js';
-import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
-import { describeFault, describePlace, leadingFailureOf, summarizeVerdict } from './wording.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { type SpanName, spanNames, type Totals } from './record.ts';
+import { noteOf } from '../entrances/changed-answers.ts';
+import { isExpiring } from './findings.ts';
+import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.ts';
+import { allFormerNamesOf } from '../../records/entrances/former-names.ts';
+import { entrancesKind, maxListedEntrances } from '../../records/entrances/record.ts';
+import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
+import { formatShare, reportRequests } from '../../records/request-counts.ts';
+import { outcomes } from '../../platform/probes/outcomes.ts';
+import { emptyStrip, shiftStrip } from '../../platform/probes/strip.ts';
+import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.ts';
+import { describeFault, describePlace, leadingFailureOf, summarizeVerdict } from './wording.ts';
 
 /**
  * Maximum number of probing nodes that the API lists for one check. A check that runs on every node may have thousands.

@@ -4,7 +4,7 @@
  */
 import { toHex } from '@starling/gossip/format';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { type CheckQuality, checkQualityKind, type LastPass, lastPassesKind, type Votes, votesKind } from './record.js';
+import { type CheckQuality, checkQualityKind, type LastPass, lastPassesKind, type Votes, votesKind } from './record.ts';
 
 export interface SavedVotes extends Votes {
   /**

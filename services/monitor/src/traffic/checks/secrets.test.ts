@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { doubtsAboutCheck } from '../../core/policy/check-definition.js';
-import { validPolicy } from '../../core/policy/policy.fixture.js';
-import { type CheckTarget, parseTarget } from '../../platform/probes/target.js';
-import { Secrets } from './secrets.js';
+import { doubtsAboutCheck } from '../../core/policy/check-definition.ts';
+import { validPolicy } from '../../core/policy/policy.fixture.ts';
+import { type CheckTarget, parseTarget } from '../../platform/probes/target.ts';
+import { Secrets } from './secrets.ts';
 
 const file = `
 shop:

@@ -10,9 +10,9 @@
  * quotes a value of the file.
  */
 import type { Result } from '@starling/gossip/format';
-import { lineFinderOf } from '../../core/rules/rules-file.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { readHeaders } from '../../core/policy/check-headers.js';
+import { lineFinderOf } from '../../core/rules/rules-file.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { readHeaders } from '../../core/policy/check-headers.ts';
 import {
   type DocumentNode,
   fieldsOf,
@@ -20,10 +20,10 @@ import {
   itemsOf,
   parseDocument,
   textOf,
-} from '../../core/policy/document.js';
-import type { ProbeRequest } from '../../platform/probes/probes.js';
-import { type CheckTarget, parseTarget } from '../../platform/probes/target.js';
-import type { FileContent } from '../../core/feature/watch-file.js';
+} from '../../core/policy/document.ts';
+import type { ProbeRequest } from '../../platform/probes/probes.ts';
+import { type CheckTarget, parseTarget } from '../../platform/probes/target.ts';
+import type { FileContent } from '../../core/feature/watch-file.ts';
 
 type SecretHeaders = NonNullable<ProbeRequest['secretHeadersFor']>;
 

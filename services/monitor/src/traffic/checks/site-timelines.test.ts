@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
-import type { CountedRequests } from '../../records/request-counts.js';
-import { Availability } from './availability.js';
-import { timelinesFile } from './lasting-timelines.js';
-import { SiteTimelines, type SpansBySite } from './site-timelines.js';
-import type { CheckVerdict } from './verdicts.js';
+import type { CountedRequests } from '../../records/request-counts.ts';
+import { Availability } from './availability.ts';
+import { timelinesFile } from './lasting-timelines.ts';
+import { SiteTimelines, type SpansBySite } from './site-timelines.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 const at = (seconds: number): number => Date.UTC(2027, 0, 10, 12) + 1_000 * seconds;
 /** A fifth of the requests fail from second 300 to second 450. */

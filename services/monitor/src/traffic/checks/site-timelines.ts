@@ -6,10 +6,10 @@
  */
 import { groupBy, type SiteSpan } from '@starling/contract';
 import { BoundedMap, type Now } from '@starling/gossip';
-import type { PassSeries } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { median } from '../../core/verdicts/attempts.js';
-import type { Verdict } from '../../core/verdicts/verdict.js';
+import type { PassSeries } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { median } from '../../core/verdicts/attempts.ts';
+import type { Verdict } from '../../core/verdicts/verdict.ts';
 import { derived } from '@starling/telemetry/records/derived';
 import {
   alarmsIn,
@@ -17,13 +17,13 @@ import {
   placedCounters,
   requestSubjectPrefix,
   sumOf,
-} from '../../records/request-counts.js';
-import { type Side, sideOf } from '../../records/side.js';
-import type { Availability } from './availability.js';
-import { CountedHarm, type GoodTimes } from './counted-harm.js';
-import { isLineTestOver, isOutside, lineTestMs } from './own-line.js';
-import { confirmedSpans, type Evidence, filled, type Period, type Span, Timeline, within } from './timeline.js';
-import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
+} from '../../records/request-counts.ts';
+import { type Side, sideOf } from '../../records/side.ts';
+import type { Availability } from './availability.ts';
+import { CountedHarm, type GoodTimes } from './counted-harm.ts';
+import { isLineTestOver, isOutside, lineTestMs } from './own-line.ts';
+import { confirmedSpans, type Evidence, filled, type Period, type Span, Timeline, within } from './timeline.ts';
+import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.ts';
 
 export type SpansBySite = ReadonlyMap<string, readonly Span[]>;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mergeSlots, type Slot } from './slot-merge.js';
+import { mergeSlots, type Slot } from './slot-merge.ts';
 
 type Seconds = readonly [observed: number, up: number];
 

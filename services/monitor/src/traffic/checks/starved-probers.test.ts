@@ -1,10 +1,10 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { stallsKind } from '../../records/stalls.js';
-import { steadyVotesKind, votesKind } from './record.js';
-import { verdictsOf } from './verdicts.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { stallsKind } from '../../records/stalls.ts';
+import { steadyVotesKind, votesKind } from './record.ts';
+import { verdictsOf } from './verdicts.ts';
 
 const nowMs = Date.UTC(2027, 0, 4);
 const check = { id: 1, name: 'shop', intervalMs: 15_000, timeoutMs: 5_000, target: { host: 'shop' } } as ServiceCheck;

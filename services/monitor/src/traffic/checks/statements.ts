@@ -1,10 +1,10 @@
 /** Words the findings about checks and entrances, such as `shop is down: HTTP status 502`. */
 import { dayMs, formatTimestamp, happened, inState, listOf, type Statement } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { Verdict } from '../../core/verdicts/verdict.js';
-import type { CheckPlace, CheckVerdict } from './verdicts.js';
-import { describeFault, describePlace, describeShare, explainUnknown } from './wording.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { Verdict } from '../../core/verdicts/verdict.ts';
+import type { CheckPlace, CheckVerdict } from './verdicts.ts';
+import { describeFault, describePlace, describeShare, explainUnknown } from './wording.ts';
 
 export const unknownState = {
   present: 'has an unknown state',

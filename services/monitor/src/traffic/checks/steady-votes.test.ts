@@ -1,14 +1,14 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf } from '../../core/findings/finder.js';
+import { finderViewOf } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
-import { emptyStrip, markStrip } from '../../platform/probes/strip.js';
-import { checkOfEntrance } from '../entrances/entrance-checks.js';
-import { EntranceVerdicts } from '../entrances/entrance-verdicts.js';
-import { steadyVotesKind, type Vote, votesKind } from './record.js';
-import { SteadyVotes } from './steady-votes.js';
-import type { CheckVerdict } from './verdicts.js';
+import { type Entrance, entrancesKind } from '../../records/entrances/record.ts';
+import { emptyStrip, markStrip } from '../../platform/probes/strip.ts';
+import { checkOfEntrance } from '../entrances/entrance-checks.ts';
+import { EntranceVerdicts } from '../entrances/entrance-verdicts.ts';
+import { steadyVotesKind, type Vote, votesKind } from './record.ts';
+import { SteadyVotes } from './steady-votes.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 const startMs = 1_800_000_000_000;
 const example = entrancesKind.examples[1]?.entrances[0] as Entrance;

@@ -5,9 +5,9 @@
  * has only the votes that differ from the steady votes. While that regular record is fresh, a steady vote that it omits
  * still holds.
  */
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { shiftStrip } from '../../platform/probes/strip.js';
-import { steadyVotesKind, type Vote, type Votes } from './record.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { shiftStrip } from '../../platform/probes/strip.ts';
+import { steadyVotesKind, type Vote, type Votes } from './record.ts';
 
 export type SteadyVotesOptions = Pick<FeatureContext, 'publish' | 'clock'>;
 

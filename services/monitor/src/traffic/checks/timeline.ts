@@ -3,8 +3,8 @@
  * needs several probes and an alarm several steps. So a source may correct the past, and the uptime gets each correction.
  */
 import type { SiteSpan } from '@starling/contract';
-import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
-import { sumOf } from '../../records/request-counts.js';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
+import { sumOf } from '../../records/request-counts.ts';
 
 /** What one counter of a router says about a time. */
 export interface RequestHarm {

@@ -1,10 +1,10 @@
 /** Probes a URL once, so that a person sees the result of a check before saving it. */
 import { printable, ProblemError, type RouteHandlers } from '@starling/contract';
 import { readBoolean, setting } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { readCheck, type ServiceCheck } from '../../core/policy/check-definition.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
-import { describeVote } from './wording.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { readCheck, type ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
+import { describeVote } from './wording.ts';
 
 export const trialSettings = {
   checksTrials: setting(

@@ -3,12 +3,12 @@
  * unrelated domains then get no connection at the same time, and no check of a public domain passes.
  */
 import { isIP } from 'node:net';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { isResolverFailure } from '../../platform/probes/outcomes.js';
-import { raisedIntervalMs } from '../../core/verdicts/attempts.js';
-import { type CheckPlace, type CheckVerdict, roundMsOf } from './verdicts.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { isResolverFailure } from '../../platform/probes/outcomes.ts';
+import { raisedIntervalMs } from '../../core/verdicts/attempts.ts';
+import { type CheckPlace, type CheckVerdict, roundMsOf } from './verdicts.ts';
 
 export const uplinkSubject: SubjectId = subjectId('path', '', 'to the internet');
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { VerdictMemory } from './verdict-memory.js';
-import type { CheckVerdict } from './verdicts.js';
+import { VerdictMemory } from './verdict-memory.ts';
+import type { CheckVerdict } from './verdicts.ts';
 
 function undecided(...strips: (string | undefined)[]): CheckVerdict {
   const places = strips.map((strip) => ({ vote: strip === undefined ? undefined : { outcome: 'pending', strip } }));

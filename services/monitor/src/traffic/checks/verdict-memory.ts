@@ -1,5 +1,5 @@
 /** Remembers how long this node has seen each check undecided, which the published votes do not tell. */
-import { type CheckVerdict, roundMsOf } from './verdicts.js';
+import { type CheckVerdict, roundMsOf } from './verdicts.ts';
 
 /** After a new policy or a change of probers, the first votes arrive within this time plus the probes' timeouts. */
 const firstVotesMs = 45_000;

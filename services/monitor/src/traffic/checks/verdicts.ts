@@ -5,16 +5,16 @@
  */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import type { Assignment } from './assignment.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { outsideProbersOf } from '../../core/policy/outside-probers.js';
-import { isConclusive, isFailure, isUnreached } from '../../platform/probes/outcomes.js';
-import type { CertificateDates } from '../../platform/probes/probes.js';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { recentStalls, stallLimits, stallsKind } from '../../records/stalls.js';
-import { raisedIntervalMs } from '../../core/verdicts/attempts.js';
+import type { Assignment } from './assignment.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { outsideProbersOf } from '../../core/policy/outside-probers.ts';
+import { isConclusive, isFailure, isUnreached } from '../../platform/probes/outcomes.ts';
+import type { CertificateDates } from '../../platform/probes/probes.ts';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { recentStalls, stallLimits, stallsKind } from '../../records/stalls.ts';
+import { raisedIntervalMs } from '../../core/verdicts/attempts.ts';
 import {
   decideVerdict,
   haveAllVotedAgain,
@@ -24,7 +24,7 @@ import {
   type Verdict,
   type VerdictOptions,
   type VerdictState,
-} from '../../core/verdicts/verdict.js';
+} from '../../core/verdicts/verdict.ts';
 import {
   type CheckQuality,
   checkQualityKind,
@@ -35,12 +35,12 @@ import {
   type Vote,
   type Votes,
   votesKind,
-} from './record.js';
-import { withAbsentHosts } from '../entrances/absent-hosts.js';
-import { failsOnlyOutside, placesOfLostSite, publicCheckOf } from '../entrances/outside-witnesses.js';
-import { isHeard, sideOf } from '../../records/side.js';
-import { hasPassed, mayBeOfOwnLine } from './own-line.js';
-import { extendSteadyVote } from './steady-votes.js';
+} from './record.ts';
+import { withAbsentHosts } from '../entrances/absent-hosts.ts';
+import { failsOnlyOutside, placesOfLostSite, publicCheckOf } from '../entrances/outside-witnesses.ts';
+import { isHeard, sideOf } from '../../records/side.ts';
+import { hasPassed, mayBeOfOwnLine } from './own-line.ts';
+import { extendSteadyVote } from './steady-votes.ts';
 
 /** The result of a service check as seen by one of the nodes that probe it. */
 export interface CheckPlace extends Place {

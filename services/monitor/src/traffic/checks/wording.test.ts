@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { CheckVerdict } from './verdicts.js';
-import { summarizeVerdict } from './wording.js';
+import type { CheckVerdict } from './verdicts.ts';
+import { summarizeVerdict } from './wording.ts';
 
 const pod = { 'starling.replica': 'true' };
 

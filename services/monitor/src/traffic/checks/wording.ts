@@ -1,14 +1,14 @@
 /** Describes the results of service checks in words, for findings, the terminal and the web UI. */
 import { describeZone, formatTimestamp, listOf, nounOfMembers, type Tense, zoneOf } from '@starling/contract';
 import { formatDuration } from '@starling/runtime';
-import type { FinderView } from '../../core/findings/finder.js';
-import { describeSelector } from '../../core/policy/selector.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { quoteForeignText } from '../../platform/foreign-text.js';
-import { isFailure, isResolverFailure, outcomes } from '../../platform/probes/outcomes.js';
-import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.js';
-import type { ProbeFailure, Vote } from './record.js';
-import type { CheckPlace, CheckVerdict } from './verdicts.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { describeSelector } from '../../core/policy/selector.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { quoteForeignText } from '../../platform/foreign-text.ts';
+import { isFailure, isResolverFailure, outcomes } from '../../platform/probes/outcomes.ts';
+import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.ts';
+import type { ProbeFailure, Vote } from './record.ts';
+import type { CheckPlace, CheckVerdict } from './verdicts.ts';
 
 type Failure = ProbeFailure & Partial<Pick<Vote, 'certificate'>>;
 type NameOf = FinderView['nameOf'];

@@ -4,7 +4,7 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { portField } from '../../records/served-ports.js';
+import { portField } from '../../records/served-ports.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface LocalService {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { healthyReport, type ServiceReport, serviceReportsKind } from './service-reports.js';
+import { healthyReport, type ServiceReport, serviceReportsKind } from './service-reports.ts';
 
 it('the additions to a report follow the bytes that an earlier release reads, and return to their report', () => {
   const plain = [healthyReport, { ...healthyReport, unit: 'shop.service' }];

@@ -2,12 +2,12 @@
  * Lets what one node has learned about a site or a workload outlast that node's machine. Every node of a cluster notes the
  * values that the other nodes publish, stores these values, and hands them on (handover.ts).
  */
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
+import { machinesKind } from '../../records/kubernetes/machines-record.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import type { StateDeclaration } from '@starling/telemetry/feature/state';
-import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
 import { ofCluster } from '@starling/telemetry/replicated/handover';
 
 export interface UsualValue<Usual> {

@@ -9,10 +9,10 @@
 import { type Address, BoundedMap, limits, type NodeId } from '@starling/gossip';
 import { canonicalIp } from '@starling/runtime';
 import { isLoopback } from '@starling/telemetry/machine/connections';
-import { type Match, tagOf } from '../../records/served-ports.js';
-import type { Edge } from './edges.js';
-import { type Flow } from './flows.js';
-import { type Dependencies, dependencyLimits, type Hint } from '../../records/used-ports.js';
+import { type Match, tagOf } from '../../records/served-ports.ts';
+import type { Edge } from './edges.ts';
+import { type Flow } from './flows.ts';
+import { type Dependencies, dependencyLimits, type Hint } from '../../records/used-ports.ts';
 
 const maxAddresses = 4_096;
 /** Linux takes a client's port from the even numbers of its ephemeral range. */

@@ -1,9 +1,9 @@
 /** Names the clients of an edge by their systemd units, and recognizes clients that are no services. */
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
-import { type Edge, isEarned } from './edges.js';
-import { dependencyLimits } from '../../records/used-ports.js';
-import { readOwnedSockets } from './ss.js';
+import { type Edge, isEarned } from './edges.ts';
+import { dependencyLimits } from '../../records/used-ports.ts';
+import { readOwnedSockets } from './ss.ts';
 
 /** A short connection is rarely open when `ss` runs, so a new edge is looked up in several scans. */
 const lookUpsOfNewEdge = 4;

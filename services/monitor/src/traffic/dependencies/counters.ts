@@ -2,11 +2,11 @@
  * Watches the kernel's counters of failed connections. They cost far less to read than the table of sockets, and a refused
  * connection leaves no other evidence. The counters cover the whole machine, so only a rise above their usual rate counts.
  */
-import { provisionalMs } from '../../platform/learning.js';
+import { provisionalMs } from '../../platform/learning.ts';
 import { ownNamespace } from '@starling/telemetry/machine/connections';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { parseTcpCounters } from '@starling/telemetry/machine/proc';
-import { traceWindowMs } from './flows.js';
+import { traceWindowMs } from './flows.ts';
 
 const windowMs = 60_000;
 /** The usual rate is an average over about this time. */

@@ -4,13 +4,13 @@
  */
 import { groupBy, minuteMs } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { tagOf } from '../../records/served-ports.js';
-import { Sustained } from '../../platform/sustained.js';
-import { areNearPorts } from './pools.js';
-import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from '../../records/used-ports.js';
-import { haveRefusalsRisen, isProbeDue, type RefusalCounts } from './refusals.js';
-import { evidenceOf, freshMs, isInUse, renewedPortsOf, type Sighting } from './sightings.js';
-import type { PortMove } from './traits.js';
+import { tagOf } from '../../records/served-ports.ts';
+import { Sustained } from '../../platform/sustained.ts';
+import { areNearPorts } from './pools.ts';
+import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from '../../records/used-ports.ts';
+import { haveRefusalsRisen, isProbeDue, type RefusalCounts } from './refusals.ts';
+import { evidenceOf, freshMs, isInUse, renewedPortsOf, type Sighting } from './sightings.ts';
+import type { PortMove } from './traits.ts';
 
 export type { Sighting };
 

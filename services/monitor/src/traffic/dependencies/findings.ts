@@ -1,15 +1,15 @@
 /** Words one finding for each port that its regular clients can no longer reach. */
 import { listOf, unableTo } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { subjectId } from '../../core/causes/subject.js';
-import type { Finder, FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { portFaults, type ServedPort, servedPortsKind } from '../../records/served-ports.js';
-import { patienceMsWith } from '../../records/stalls.js';
-import { isWatcher, unitsOf } from './pools.js';
-import { type FailingTarget, failingTargets } from './targets.js';
-import { namesClients } from './traits.js';
-import { statementOfRule } from '../../core/rules/findings.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { Finder, FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { portFaults, type ServedPort, servedPortsKind } from '../../records/served-ports.ts';
+import { patienceMsWith } from '../../records/stalls.ts';
+import { isWatcher, unitsOf } from './pools.ts';
+import { type FailingTarget, failingTargets } from './targets.ts';
+import { namesClients } from './traits.ts';
+import { statementOfRule } from '../../core/rules/findings.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 
 /** On these ports of mail and web, two machines that each lose one of their many outside servers have no fault in common. */
 const publicPorts: readonly number[] = [25, 80, 443];

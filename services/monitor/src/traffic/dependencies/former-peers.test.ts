@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AddressBook } from './addresses.js';
+import { AddressBook } from './addresses.ts';
 
 it('a seed keeps the addresses of 16 former peers, and of the members that its services talk to', () => {
   const book = new AddressBook('seed');

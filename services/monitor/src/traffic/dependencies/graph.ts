@@ -8,18 +8,18 @@ import {
   type Subject,
   type SubjectId,
   subjectId,
-} from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
+} from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { servedPortsKind, tagOf } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../common/service-reports.js';
-import { sshPort } from './flows.js';
-import { hasPortlessService, isContainerOwner, isPortlessService, localNeedsOf } from './local-needs.js';
-import { isDataStorePort, isSameUse, isWatcher, isWorking, type Member, Pools, unitsOf, unnamedUnit } from './pools.js';
-import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
-import { type FailingTarget, failingTargets } from './targets.js';
-import { clientTraitsKind, namesClients } from './traits.js';
+import { servedPortsKind, tagOf } from '../../records/served-ports.ts';
+import { serviceReportsKind } from '../common/service-reports.ts';
+import { sshPort } from './flows.ts';
+import { hasPortlessService, isContainerOwner, isPortlessService, localNeedsOf } from './local-needs.ts';
+import { isDataStorePort, isSameUse, isWatcher, isWorking, type Member, Pools, unitsOf, unnamedUnit } from './pools.ts';
+import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
+import { type FailingTarget, failingTargets } from './targets.ts';
+import { clientTraitsKind, namesClients } from './traits.ts';
 
 /** The ports of NFS and SMB servers. */
 const fileServerPorts: readonly number[] = [2_049, 445];

@@ -3,10 +3,10 @@
  * two records of this node: what the machine uses, and how it serves.
  */
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
-import type { Needs } from '../../core/feature/needs.js';
+import type { Needs } from '../../core/feature/needs.ts';
 import { isLoopback } from '@starling/telemetry/machine/connections';
 import { orUnknown } from '@starling/telemetry/machine/errors';
-import type { Probes } from '../../platform/probes/probes.js';
+import type { Probes } from '../../platform/probes/probes.ts';
 import {
   type Match,
   type PortState,
@@ -15,11 +15,11 @@ import {
   servedPortsKind,
   type ShortClient,
   tagOf,
-} from '../../records/served-ports.js';
-import { serviceReportsKind } from '../common/service-reports.js';
-import { AddressBook, matchHints, matchRates, OwnHints } from './addresses.js';
-import { ClientNames } from './client-names.js';
-import { ContainerSource } from './containers/source.js';
+} from '../../records/served-ports.ts';
+import { serviceReportsKind } from '../common/service-reports.ts';
+import { AddressBook, matchHints, matchRates, OwnHints } from './addresses.ts';
+import { ClientNames } from './client-names.ts';
+import { ContainerSource } from './containers/source.ts';
 import {
   earn,
   type Edge,
@@ -29,16 +29,16 @@ import {
   type SavedEdge,
   type ServerState,
   type Sighting,
-} from './edges.js';
-import { emptyFlow, type Flow } from './flows.js';
-import { Introductions } from './introductions.js';
-import type { Ends, NamedScan, Scan } from './learner.js';
-import { OwnConnections } from './own-connections.js';
-import { isDataStorePort } from './pools.js';
-import { PortJudge } from './ports.js';
-import { type Dependencies, dependenciesKind, isFailing } from '../../records/used-ports.js';
-import { probeServers } from './refusals.js';
-import { readSilence } from './ss.js';
+} from './edges.ts';
+import { emptyFlow, type Flow } from './flows.ts';
+import { Introductions } from './introductions.ts';
+import type { Ends, NamedScan, Scan } from './learner.ts';
+import { OwnConnections } from './own-connections.ts';
+import { isDataStorePort } from './pools.ts';
+import { PortJudge } from './ports.ts';
+import { type Dependencies, dependenciesKind, isFailing } from '../../records/used-ports.ts';
+import { probeServers } from './refusals.ts';
+import { readSilence } from './ss.ts';
 
 type Context = Needs<'self' | 'machine' | 'network' | 'clock' | 'dial'>;
 

@@ -4,8 +4,8 @@
  * node merely sees three failed dials a day.
  */
 import { dayMs } from '@starling/contract';
-import { isAllowedAddress, isPrivateAddress } from '../../platform/probes/address-guard.js';
-import type { Flow } from './flows.js';
+import { isAllowedAddress, isPrivateAddress } from '../../platform/probes/address-guard.ts';
+import type { Flow } from './flows.ts';
 
 /** The gossip drops a dial while two other dials are pending, so an address gets further attempts. */
 const attempts = { perDay: 3, pauseMs: 5 * 60_000, perScan: 2 } as const;

@@ -1,6 +1,6 @@
 /** The finding about a path between services that worked and now fails (docs/detect/dependencies.md). */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
-import { unprovenEndsOf } from './outcome.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
+import { unprovenEndsOf } from './outcome.ts';
 
 export const dependencyKinds: FindingKinds = {
   'dependency-unreachable': {

@@ -7,7 +7,7 @@
  * at the client's pace.
  */
 import type { Now } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import {
   nextTurn,
   ownNamespace,
@@ -19,9 +19,9 @@ import {
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { known, type Result, unknownIfUnread } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { Counters } from './counters.js';
-import type { Edge, EdgeLedger, EdgeScan } from './edges.js';
-import { type Flows, FlowSorter } from './flows.js';
+import { Counters } from './counters.ts';
+import type { Edge, EdgeLedger, EdgeScan } from './edges.ts';
+import { type Flows, FlowSorter } from './flows.ts';
 
 export type LearnerContext = Pick<FeatureContext, 'clock' | 'scheduler' | 'random'> & { readonly machine: Machine };
 

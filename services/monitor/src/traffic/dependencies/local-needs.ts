@@ -4,12 +4,12 @@
  */
 import { decodeOwner, happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type Need, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { localServicesKind } from '../common/local-services-record.js';
+import { type Need, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { localServicesKind } from '../common/local-services-record.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { type PortState, servedPortsKind } from '../../records/served-ports.js';
-import { areUnusual, type ServiceReport, serviceReportsKind, unixPort } from '../common/service-reports.js';
+import { type PortState, servedPortsKind } from '../../records/served-ports.ts';
+import { areUnusual, type ServiceReport, serviceReportsKind, unixPort } from '../common/service-reports.ts';
 
 const exposedStates: readonly PortState[] = ['open', 'queued', 'unanswered'];
 

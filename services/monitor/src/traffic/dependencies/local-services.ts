@@ -2,14 +2,14 @@
  * Keeps the list of the machine's local services, whose clients the kernel does not name: the services behind Unix sockets,
  * and behind loopback ports with unnamed clients. Each port of the machine may need them (local-needs.ts).
  */
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import { type LocalService, localServicesKind } from '../common/local-services-record.js';
+import { type LocalService, localServicesKind } from '../common/local-services-record.ts';
 import { endingOfUnit } from '@starling/telemetry/machine/endings';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { publicUnitName } from '@starling/telemetry/machine/unit-names';
-import { type EdgeLedger, edgeLimits } from './edges.js';
+import { type EdgeLedger, edgeLimits } from './edges.ts';
 
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'blindSpots'>;
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { MadeUpNamespace, type Outcome } from './namespaces.fixture.js';
-import { NamespaceOwners, type NamespaceSource, type SavedOwner } from './namespaces.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MadeUpNamespace, type Outcome } from './namespaces.fixture.ts';
+import { NamespaceOwners, type NamespaceSource, type SavedOwner } from './namespaces.ts';
 
 const minute = 60_000;
 const names: Record<string, string> = { '10.96.0.1': 'cart', '10.96.0.2': 'pay' };

@@ -3,14 +3,14 @@
  * namespaces exist, who owns them, and what an address stands for. The edges of an owner outlast its namespaces.
  */
 import { groupBy } from '@starling/contract';
-import { maxListedShortCalls, type ShortCall } from '../../records/kubernetes/pod-edges.js';
-import { servicesIn } from '../../platform/kubernetes/service-sets.js';
+import { maxListedShortCalls, type ShortCall } from '../../records/kubernetes/pod-edges.ts';
+import { servicesIn } from '../../platform/kubernetes/service-sets.ts';
 import { isLoopback, tcpStates } from '@starling/telemetry/machine/connections';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { hasSeparateNetwork, type Namespace } from '@starling/telemetry/machine/network-namespaces';
-import { EdgeLedger, isEarned, type SavedEdge, type ServerState, type Sighting } from './edges.js';
-import { emptyFlow, type Flow, sortIntoFlows } from './flows.js';
+import { EdgeLedger, isEarned, type SavedEdge, type ServerState, type Sighting } from './edges.ts';
+import { emptyFlow, type Flow, sortIntoFlows } from './flows.ts';
 import {
   type Ends,
   Learner,
@@ -19,9 +19,9 @@ import {
   type NamedScan,
   type Pace,
   type Scan,
-} from './learner.js';
-import type { Use } from '../../records/used-ports.js';
-import { proxyUserIn, withoutProxy } from './sidecars.js';
+} from './learner.ts';
+import type { Use } from '../../records/used-ports.ts';
+import { proxyUserIn, withoutProxy } from './sidecars.ts';
 
 export interface NamespaceSource {
   /** Returns the present namespaces, or null if they are unknown. The machine's and this node's namespace are ignored. */

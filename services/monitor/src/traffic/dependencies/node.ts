@@ -14,21 +14,21 @@
  */
 import { readOneOf, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
 import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
-import { probeSettings } from '../../platform/probes/settings.js';
-import { learnAboutContainers } from './containers/node.js';
-import { dependencyFindings } from './findings.js';
-import { dependencyGraph } from './graph.js';
-import { HostEnds } from './host-ends.js';
-import { endedLocalServices } from './local-needs.js';
-import { LocalServices } from './local-services.js';
-import { learnPodEdges } from './pods.js';
-import { dependenciesFile } from './stored.js';
-import { Watcher } from './watcher.js';
+import { probeSettings } from '../../platform/probes/settings.ts';
+import { learnAboutContainers } from './containers/node.ts';
+import { dependencyFindings } from './findings.ts';
+import { dependencyGraph } from './graph.ts';
+import { HostEnds } from './host-ends.ts';
+import { endedLocalServices } from './local-needs.ts';
+import { LocalServices } from './local-services.ts';
+import { learnPodEdges } from './pods.ts';
+import { dependenciesFile } from './stored.ts';
+import { Watcher } from './watcher.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

@@ -1,9 +1,9 @@
 /** Decides whether a path between services is known to work again. */
 import { factsOf, type Finding, type NodeStatus } from '@starling/contract';
 import { isPresent } from '@starling/telemetry/members/find-node';
-import type { FinderView } from '../../records/finder-view.js';
-import { tagOf } from '../../records/served-ports.js';
-import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
+import type { FinderView } from '../../records/finder-view.ts';
+import { tagOf } from '../../records/served-ports.ts';
+import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
 
 /**
  * The finding about a path leaves out absent machines, and the clients that may not yet have noticed the return of a port.

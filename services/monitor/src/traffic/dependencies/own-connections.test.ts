@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { OwnConnections } from './own-connections.js';
-import { listen, outgoing, Town } from './town.fixture.js';
+import { OwnConnections } from './own-connections.ts';
+import { listen, outgoing, Town } from './town.fixture.ts';
 
 const dbAddress = '192.0.2.2';
 

@@ -1,6 +1,6 @@
 /** Counts the connections that Starling itself opens, such as the probes of checks, which are no dependencies. */
 import { canonicalIp } from '@starling/runtime';
-import { traceWindowMs } from './flows.js';
+import { traceWindowMs } from './flows.ts';
 
 /** A server's report about short connections can be this old. */
 const rememberedMs = 10 * 60_000;

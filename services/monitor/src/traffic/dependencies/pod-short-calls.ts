@@ -3,10 +3,10 @@
  * that closes first, so the client's machine may learn of an edge only from the server's record.
  */
 import type { NodeId } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { podEdgesKind, type ShortCall } from '../../records/kubernetes/pod-edges.js';
+import { podEdgesKind, type ShortCall } from '../../records/kubernetes/pod-edges.ts';
 
 /** Returns a function that lists the short calls of the other live nodes in a view. */
 export function followShortCalls({

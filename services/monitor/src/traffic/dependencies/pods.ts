@@ -2,19 +2,19 @@
  * Supplies the learner with the pods of a Kubernetes machine. The owner of a pod is its workload,
  * and the cluster's DNS translates an address into its Service, so that no right to the Kubernetes API is needed.
  */
-import type { FeatureContext, RunningFeature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf } from '../../core/findings/finder.js';
+import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { clusterViewOf, reportedService } from '../../records/kubernetes/reported-clusters.js';
+import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
+import { clusterViewOf, reportedService } from '../../records/kubernetes/reported-clusters.ts';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
-import { NamespaceOwners, type NamespaceSource } from './namespaces.js';
-import { followShortCalls } from './pod-short-calls.js';
-import { isWatcher } from './pools.js';
-import { byUrgency, isFailing } from '../../records/used-ports.js';
-import { ServiceNames } from './service-names.js';
-import { namespaceEdgesFile } from './stored.js';
+import { NamespaceOwners, type NamespaceSource } from './namespaces.ts';
+import { followShortCalls } from './pod-short-calls.ts';
+import { isWatcher } from './pools.ts';
+import { byUrgency, isFailing } from '../../records/used-ports.ts';
+import { ServiceNames } from './service-names.ts';
+import { namespaceEdgesFile } from './stored.ts';
 
 const republishMs = 1_000;
 

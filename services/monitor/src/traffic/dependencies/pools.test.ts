@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type Need, parseSubject, subjectId } from '../../core/causes/subject.js';
-import { dependencyGraph } from './graph.js';
-import { listen, outgoing, type Socket, Town, type TownMachine } from './town.fixture.js';
+import { type Need, parseSubject, subjectId } from '../../core/causes/subject.ts';
+import { dependencyGraph } from './graph.ts';
+import { listen, outgoing, type Socket, Town, type TownMachine } from './town.fixture.ts';
 
 const refused = { ActiveOpens: 5, AttemptFails: 5 };
 const retrying = { state: 'SYN-SENT', retransmits: 2 } as const;

@@ -5,11 +5,11 @@
  */
 import { decodeOwner } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../../records/served-ports.js';
-import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
-import { clientTraitsKind, type PortMove } from './traits.js';
+import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../../records/served-ports.ts';
+import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
+import { clientTraitsKind, type PortMove } from './traits.ts';
 
 /** The unit without a name stands for the programs of a machine whose units the kernel has not named. */
 export const unnamedUnit = '';

@@ -5,12 +5,12 @@
 import { minuteMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
-import { findRestartLoop } from '../../core/findings/restart-loop.js';
-import { portFaults, type PortState, type ServedPort, servedLimits, type Stall } from '../../records/served-ports.js';
-import { Sustained } from '../../platform/sustained.js';
-import { edgeLimits } from './edges.js';
-import { type Flows, sshPort } from './flows.js';
-import type { Silence } from './ss.js';
+import { findRestartLoop } from '../../core/findings/restart-loop.ts';
+import { portFaults, type PortState, type ServedPort, servedLimits, type Stall } from '../../records/served-ports.ts';
+import { Sustained } from '../../platform/sustained.ts';
+import { edgeLimits } from './edges.ts';
+import { type Flows, sshPort } from './flows.ts';
+import type { Silence } from './ss.ts';
 
 /** A port has regular clients if at least three scans saw clients, with gaps of at most this time. */
 const clientGapMs = 15 * minuteMs;

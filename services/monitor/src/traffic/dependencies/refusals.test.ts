@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { outgoing, Town } from './town.fixture.js';
+import { outgoing, Town } from './town.fixture.ts';
 
 const shop = { group: '/system.slice/shop.service' };
 const payments = '198.51.100.7';

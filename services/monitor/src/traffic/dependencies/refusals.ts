@@ -2,7 +2,7 @@
  * Finds out whether a server refuses connections. The kernel counts the refusals of a whole machine, so while several
  * servers are in trouble, the counters cannot show which of them refuse, and the node asks the servers themselves.
  */
-import type { Probes } from '../../platform/probes/probes.js';
+import type { Probes } from '../../platform/probes/probes.ts';
 
 /** The fields of an edge that matter for refusals. The ledger of edges.ts describes them. */
 interface EdgeHistory {

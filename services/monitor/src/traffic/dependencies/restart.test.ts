@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import { dependencyGraph } from './graph.js';
-import { incoming, listen, outgoing, Town } from './town.fixture.js';
+import { parseSubject, subjectId } from '../../core/causes/subject.ts';
+import { dependencyGraph } from './graph.ts';
+import { incoming, listen, outgoing, Town } from './town.fixture.ts';
 
 const appAddress = '192.0.2.1';
 const dbAddress = '192.0.2.2';

@@ -1,6 +1,6 @@
 import type { EngineEvent } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { listen, outgoing, Town } from './town.fixture.js';
+import { listen, outgoing, Town } from './town.fixture.ts';
 
 const dbAddress = '192.0.2.2';
 

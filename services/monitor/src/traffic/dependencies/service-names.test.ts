@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { entriesForRecord, podEdgesKind, type ServiceUse } from '../../records/kubernetes/pod-edges.js';
-import { readTarget } from '../../platform/kubernetes/service-sets.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { ServiceNames } from './service-names.js';
-import { isFailing } from '../../records/used-ports.js';
+import { entriesForRecord, podEdgesKind, type ServiceUse } from '../../records/kubernetes/pod-edges.ts';
+import { readTarget } from '../../platform/kubernetes/service-sets.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { ServiceNames } from './service-names.ts';
+import { isFailing } from '../../records/used-ports.ts';
 
 /** The names of each address, with the ports of their SRV records. */
 const zone: Record<string, Record<string, readonly number[]>> = {

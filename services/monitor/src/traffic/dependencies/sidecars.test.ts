@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { NamespaceOwners } from './namespaces.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { NamespaceOwners } from './namespaces.ts';
 
 /**
  * The kernel's table of a namespace with the address 10.244.1.5, whose calls are redirected as Istio does it. The user 1000

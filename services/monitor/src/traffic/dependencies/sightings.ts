@@ -1,6 +1,6 @@
 /** Decides what the sockets of one scan say about an edge. */
 import type { NodeId } from '@starling/gossip/format';
-import type { Flow } from './flows.js';
+import type { Flow } from './flows.ts';
 
 export interface Sighting {
   readonly node: NodeId | null;

@@ -3,7 +3,7 @@ import { canonicalIp, formatHostPort } from '@starling/runtime';
 import { readTcpSockets } from '@starling/telemetry/machine/connections';
 import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { serviceGroupsByUser } from '@starling/telemetry/machine/service-users';
-import type { Flow } from './flows.js';
+import type { Flow } from './flows.ts';
 
 /** A port that has sent data within this time answers its clients. */
 const answeredMs = 45_000;

@@ -1,9 +1,9 @@
 /** The files with the earned edges, so that a path that is broken by a reboot is still known to have worked. */
 import type { Schema } from '@starling/contract';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { SavedEdge } from './edges.js';
-import type { SavedOwner } from './namespaces.js';
-import type { ClosedPort } from './ports.js';
+import type { SavedEdge } from './edges.ts';
+import type { SavedOwner } from './namespaces.ts';
+import type { ClosedPort } from './ports.ts';
 
 const failureSchema = stored.object({ sinceMs: stored.number, isRefused: stored.boolean });
 

@@ -1,12 +1,12 @@
 /** Joins the published edges of all machines by the port that they lead to, and says where a fault of a path lies. */
 import type { NodeId } from '@starling/gossip/format';
-import { type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { togetherMs } from '../../core/findings/began-together.js';
-import { type ServedPort, servedPortsKind } from '../../records/served-ports.js';
-import { patienceMsWith } from '../../records/stalls.js';
-import { isWatcher, Pools, unitsOf } from './pools.js';
-import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
+import { type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { togetherMs } from '../../core/findings/began-together.ts';
+import { type ServedPort, servedPortsKind } from '../../records/served-ports.ts';
+import { patienceMsWith } from '../../records/stalls.ts';
+import { isWatcher, Pools, unitsOf } from './pools.ts';
+import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
 
 export interface ClientUse extends Use {
   readonly client: NodeId;

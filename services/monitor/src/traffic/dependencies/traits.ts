@@ -1,10 +1,10 @@
 /** The record with the facts that the graph needs to read the learned edges of a machine (PROTOCOL 4.24). */
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { FinderView } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { portField } from '../../records/served-ports.js';
-import { dependenciesKind } from '../../records/used-ports.js';
+import { portField } from '../../records/served-ports.ts';
+import { dependenciesKind } from '../../records/used-ports.ts';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 /** A client has moved from one port of a server to another port, as in a blue/green deployment. */

@@ -1,9 +1,9 @@
 import type { EngineEvent } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { type Need, parseSubject, subjectId } from '../../core/causes/subject.js';
-import { healthyReport, serviceReportsKind } from '../common/service-reports.js';
-import { dependencyGraph } from './graph.js';
-import { incoming, listen, outgoing, type Socket, Town } from './town.fixture.js';
+import { type Need, parseSubject, subjectId } from '../../core/causes/subject.ts';
+import { healthyReport, serviceReportsKind } from '../common/service-reports.ts';
+import { dependencyGraph } from './graph.ts';
+import { incoming, listen, outgoing, type Socket, Town } from './town.fixture.ts';
 
 const dbAddress = '192.0.2.2';
 const cacheAddress = '192.0.2.3';

@@ -1,19 +1,19 @@
 /** Runs the learner for the host, follows the listening ports, and publishes what the scans have found. */
 import { decodeOwner } from '@starling/contract';
 import { formatHostPort } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteRead } from '@starling/telemetry/records/blind-spots';
 import { ownNamespace } from '@starling/telemetry/machine/connections';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { servedPortsKind } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../common/service-reports.js';
-import { containerLinksKind } from './containers/links.js';
-import type { Edge } from './edges.js';
-import type { HostEnds } from './host-ends.js';
-import { Learner, learnerLimits, type Pace } from './learner.js';
-import type { OwnerEdges } from './namespaces.js';
-import { byUrgency, dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
-import { clientTraitsKind } from './traits.js';
+import { servedPortsKind } from '../../records/served-ports.ts';
+import { serviceReportsKind } from '../common/service-reports.ts';
+import { containerLinksKind } from './containers/links.ts';
+import type { Edge } from './edges.ts';
+import type { HostEnds } from './host-ends.ts';
+import { Learner, learnerLimits, type Pace } from './learner.ts';
+import type { OwnerEdges } from './namespaces.ts';
+import { byUrgency, dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
+import { clientTraitsKind } from './traits.ts';
 
 const { tickMs } = learnerLimits;
 const hostPace: Pace = { countersMs: tickMs, calmPauseMs: () => 0, extraScans: 8, restoredScans: 0.2, isEager: true };

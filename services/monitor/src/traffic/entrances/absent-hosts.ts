@@ -3,13 +3,13 @@
  * the site is down or unknown. The host's former peers tell a dead machine from a stopped Starling (port-confirmer.ts).
  */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { goodQuality } from '../../core/verdicts/quality.js';
-import type { Place } from '../../core/verdicts/verdict.js';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { reachedPortsKind } from './reached-ports.js';
-import { tagOf } from '../../records/served-ports.js';
-import { isAbsent, isLossProven, sideOf } from '../../records/side.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { goodQuality } from '../../core/verdicts/quality.ts';
+import type { Place } from '../../core/verdicts/verdict.ts';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { reachedPortsKind } from './reached-ports.ts';
+import { tagOf } from '../../records/served-ports.ts';
+import { isAbsent, isLossProven, sideOf } from '../../records/side.ts';
 
 export type HostPlace = Place & { readonly node: NodeStatus };
 

@@ -3,8 +3,8 @@
  * tells an application that its owner has deleted from a route or a selector with a typing error.
  */
 import { groupBy } from '@starling/contract';
-import type { RoutedService, RouteRule, RouteSnapshot, ScaledWorkload } from '../../platform/kubernetes/routes.js';
-import { hasLabels, namespaceOf, selectsPods } from './controllers.js';
+import type { RoutedService, RouteRule, RouteSnapshot, ScaledWorkload } from '../../platform/kubernetes/routes.ts';
+import { hasLabels, namespaceOf, selectsPods } from './controllers.ts';
 
 export class Backends {
   #services: ReadonlyMap<string, RoutedService> = new Map();

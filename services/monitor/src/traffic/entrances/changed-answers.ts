@@ -3,11 +3,11 @@
  * the id of the outage, so that a maintenance that overruns becomes critical without a "resolved" message in between.
  */
 import { timeless } from '@starling/contract';
-import type { FindingDraft } from '../../core/findings/finder.js';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { describeMissingPage } from '../../records/entrances/missing-page.js';
-import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.js';
-import { learningMs, maxMaintenanceMs } from './entrance-past.js';
+import type { FindingDraft } from '../../core/findings/finder.ts';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { describeMissingPage } from '../../records/entrances/missing-page.ts';
+import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.ts';
+import { learningMs, maxMaintenanceMs } from './entrance-past.ts';
 
 const wordings = {
   changed: {

@@ -1,10 +1,10 @@
 /** Lets the owner of a host leave out an entrance or choose its path, as `starling.entrance` does for a container. */
 import type { Result } from '@starling/gossip/format';
 import { readLabels, setting } from '@starling/runtime';
-import type { DeclaredSites } from '../../records/entrances/declaration.js';
-import type { UnwatchedSite } from '../../records/entrances/record.js';
-import type { LocalDeclaration, LocalSites } from './containers.js';
-import { entranceNameOf, literalPathOf, siteOfEntrance } from './names.js';
+import type { DeclaredSites } from '../../records/entrances/declaration.ts';
+import type { UnwatchedSite } from '../../records/entrances/record.ts';
+import type { LocalDeclaration, LocalSites } from './containers.ts';
+import { entranceNameOf, literalPathOf, siteOfEntrance } from './names.ts';
 
 /** A path or `off`, by the name of an entrance. */
 export type Choices = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 /** Expands each rule of a route to the hosts and listeners at which visitors arrive. */
-import type { ClusterRoute } from '../../platform/kubernetes/routes.js';
-import { type Controller, type Controllers, namespaceOf } from './controllers.js';
-import { requestHostOf } from './names.js';
-import type { Claim } from './route-table.js';
+import type { ClusterRoute } from '../../platform/kubernetes/routes.ts';
+import { type Controller, type Controllers, namespaceOf } from './controllers.ts';
+import { requestHostOf } from './names.ts';
+import type { Claim } from './route-table.ts';
 
 /** The rules of one route get at most this many further claims. */
 const maxFurtherClaims = 500;

@@ -1,8 +1,8 @@
 /** Builds the objects of a cluster in the shapes of the API, and reads them with the node's own readers. */
-import { httpRouteOf, ingressOf, routedServiceOf } from '../../watchers/routes.js';
-import type { RouteSnapshot } from '../../platform/kubernetes/routes.js';
-import type { Backends } from './backends.js';
-import { sitesIn } from './routes.js';
+import { httpRouteOf, ingressOf, routedServiceOf } from '../../watchers/routes.ts';
+import type { RouteSnapshot } from '../../platform/kubernetes/routes.ts';
+import type { Backends } from './backends.ts';
+import { sitesIn } from './routes.ts';
 
 export const metadataOf = (fullName: string, more: object = {}) => {
   const [namespace, name] = fullName.split('/') as [string, string];

@@ -1,18 +1,18 @@
 /** Watches the routes of a Kubernetes cluster on three nodes, and on further nodes if there are many routes. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
-import type { DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
-import { entranceCountOf, entrancesKind, proberCountFor } from '../../records/entrances/record.js';
-import { watcherCount } from '../../records/kubernetes/agreement.js';
-import type { Cluster } from '../../platform/kubernetes/cluster.js';
-import type { RouteSnapshot, RouteWatch } from '../../platform/kubernetes/routes.js';
-import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import { readAccess, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { Backends } from './backends.js';
-import { ControllerPaths } from './controller-paths.js';
-import { sitesIn, withRejectedRoutes } from './routes.js';
+import type { DeclaredSites, EntranceSource } from '../../records/entrances/declaration.ts';
+import { entranceCountOf, entrancesKind, proberCountFor } from '../../records/entrances/record.ts';
+import { watcherCount } from '../../records/kubernetes/agreement.ts';
+import type { Cluster } from '../../platform/kubernetes/cluster.ts';
+import type { RouteSnapshot, RouteWatch } from '../../platform/kubernetes/routes.ts';
+import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
+import { readAccess, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { Backends } from './backends.ts';
+import { ControllerPaths } from './controller-paths.ts';
+import { sitesIn, withRejectedRoutes } from './routes.ts';
 
 const roundMs = 10_000;
 const none: DeclaredSites = { declarations: [], unwatched: [] };

@@ -1,17 +1,17 @@
 /** Follows the containers of the machine, and keeps the entrances of a container for as long as visitors may miss them. */
 import { decodeContainer } from '@starling/contract';
-import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
-import type { Entrance } from '../../records/entrances/record.js';
+import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.ts';
+import type { Entrance } from '../../records/entrances/record.ts';
 import type { ContainerEngine } from '@starling/telemetry/machine/container-engine';
 import { endingOfContainer } from '@starling/telemetry/machine/endings';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { Probes } from '../../platform/probes/probes.js';
-import { allowListsOf, containerSites, type LocalDeclaration, type LocalSites } from './containers.js';
-import { DeclaredPorts } from './declared-ports.js';
-import { learningMs } from './entrance-past.js';
-import { choiceOf } from './names.js';
-import { isUsualWebPort, PublishedPorts } from './published-ports.js';
+import type { Probes } from '../../platform/probes/probes.ts';
+import { allowListsOf, containerSites, type LocalDeclaration, type LocalSites } from './containers.ts';
+import { DeclaredPorts } from './declared-ports.ts';
+import { learningMs } from './entrance-past.ts';
+import { choiceOf } from './names.ts';
+import { isUsualWebPort, PublishedPorts } from './published-ports.ts';
 
 type Engine = Pick<ContainerEngine, 'containers' | 'listed' | 'runOf'>;
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parseContainers } from '@starling/telemetry/machine/engine-api';
-import { containerSites, type LocalSites } from './containers.js';
-import { PublishedPorts } from './published-ports.js';
+import { containerSites, type LocalSites } from './containers.ts';
+import { PublishedPorts } from './published-ports.ts';
 
 const router = 'traefik.http.routers.web';
 

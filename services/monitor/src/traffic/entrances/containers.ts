@@ -1,12 +1,12 @@
 /** Reads entrances from the published ports of containers, and from the labels that Traefik and Caddy route by. */
-import { type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
-import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.js';
+import { type Declaration, entranceLabel } from '../../records/entrances/declaration.ts';
+import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.ts';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { choiceOf, entranceNameOf, requestHostOf, requestPathOf, shortestPaths } from './names.js';
-import type { WebPort } from './published-ports.js';
-import { admitOnly, type PathAccess, unknownRefusal } from './servers/access.js';
-import { alternativesOf } from './traefik-rule.js';
+import { choiceOf, entranceNameOf, requestHostOf, requestPathOf, shortestPaths } from './names.ts';
+import type { WebPort } from './published-ports.ts';
+import { admitOnly, type PathAccess, unknownRefusal } from './servers/access.ts';
+import { alternativesOf } from './traefik-rule.ts';
 
 /** Where a site of a web server listens. */
 export interface SiteSockets {

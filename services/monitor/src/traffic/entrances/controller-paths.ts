@@ -9,12 +9,12 @@
  */
 import { gapReasonOf, groupBy, type NodeStatus } from '@starling/contract';
 import { blindSpotsKind, noteBlindSpot, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import { currentViewOf } from '../../core/findings/finder.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { entrancesKind, maxListedControllers } from '../../records/entrances/record.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { entrancesKind, maxListedControllers } from '../../records/entrances/record.ts';
 
 const reason = 'router-blocked';
 const connectionCount = 16;

@@ -2,9 +2,9 @@
  * Gives a controller the time for a restart while one of its sites is down for another reason. Such a site has used up its
  * allowed outage, so one refused connection during a drain would otherwise report the controller as dead.
  */
-import { isUnreached } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
-import { allowedOutageMs } from './entrance-checks.js';
+import { isUnreached } from '../../platform/probes/outcomes.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
+import { allowedOutageMs } from './entrance-checks.ts';
 
 export class ControllerRestart {
   /** The result of the previous request, if that request got an answer. */

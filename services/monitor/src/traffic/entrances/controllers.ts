@@ -3,14 +3,14 @@
  * order: the address in the route's status, the labels that a chart or the Gateway API gives the Service, and its namespace.
  */
 import { isIP } from 'node:net';
-import type { Declaration } from '../../records/entrances/declaration.js';
+import type { Declaration } from '../../records/entrances/declaration.ts';
 import type {
   ClusterGateway,
   ClusterRoute,
   RoutedService,
   RouteParent,
   RouteSnapshot,
-} from '../../platform/kubernetes/routes.js';
+} from '../../platform/kubernetes/routes.ts';
 
 export interface Controller {
   readonly service: RoutedService;

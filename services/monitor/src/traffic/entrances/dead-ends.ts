@@ -4,9 +4,9 @@
  * HTTPS, and an API may reject its front page in any way. Nor does a lack of successes, since visitors may stay away. So
  * the entrance fails only if its router's successes have ended at the moment when the probe's answer changed.
  */
-import type { Entrance } from '../../records/entrances/record.js';
-import { stepMs } from '../../records/request-counts.js';
-import type { VisitResult } from './entrance-request.js';
+import type { Entrance } from '../../records/entrances/record.ts';
+import { stepMs } from '../../records/request-counts.ts';
+import type { VisitResult } from './entrance-request.ts';
 
 /** What the routers of this machine have counted for a site (requests/successes.ts). */
 export interface Successes {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import { DeclaredPorts } from './declared-ports.js';
+import { DeclaredPorts } from './declared-ports.ts';
 
 const hourMs = 3_600_000;
 const containerOf = (unit: string, ports: number[]) =>

@@ -4,8 +4,8 @@
  * an unchanged hash still declares its former ports. Outside Compose, only the same container is known to do so.
  */
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import type { ContainerPorts } from '../../records/entrances/declaration.js';
-import { maxAskedPorts } from './published-ports.js';
+import type { ContainerPorts } from '../../records/entrances/declaration.ts';
+import { maxAskedPorts } from './published-ports.ts';
 
 /** The ports outlast their container for this time, as between `docker compose down` and `docker compose up`. */
 const rememberedMs = 7 * 86_400_000;

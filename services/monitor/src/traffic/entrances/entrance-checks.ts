@@ -1,11 +1,11 @@
 /** Gives each entrance the form of a check, so that it gets the same probes, votes, verdicts and history. */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '@starling/gossip/format';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import type { Entrance } from '../../records/entrances/record.js';
-import type { Assignment } from '../checks/assignment.js';
-import { entranceTimeoutMs } from './entrance-request.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import type { Entrance } from '../../records/entrances/record.ts';
+import type { Assignment } from '../checks/assignment.ts';
+import { entranceTimeoutMs } from './entrance-request.ts';
 
 export const entranceIntervalMs = 60_000;
 /** Nobody has asked for this check, so a restart, a redeployment or a backup of one minute must stay silent. */

@@ -1,15 +1,15 @@
 /** What entrances add to the findings and the graph of checks: their declarations, their controllers and their backends. */
 import { factsOf, type Finding, groupBy, listOf, timeless, unableTo } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { formerNamesOf } from '../../records/entrances/former-names.js';
-import { isUnreached } from '../../platform/probes/outcomes.js';
-import { type CheckPlace, type CheckVerdict, localVerdictOf } from '../checks/verdicts.js';
-import { describeFault } from '../checks/wording.js';
-import { asChangedAnswer, excuseOf } from './changed-answers.js';
-import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
+import { formerNamesOf } from '../../records/entrances/former-names.ts';
+import { isUnreached } from '../../platform/probes/outcomes.ts';
+import { type CheckPlace, type CheckVerdict, localVerdictOf } from '../checks/verdicts.ts';
+import { describeFault } from '../checks/wording.ts';
+import { asChangedAnswer, excuseOf } from './changed-answers.ts';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.ts';
 
 type JudgedEntrance = AgreedEntrance & { readonly verdict: CheckVerdict };
 type Group = readonly [JudgedEntrance, ...JudgedEntrance[]];

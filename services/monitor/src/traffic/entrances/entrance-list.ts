@@ -9,7 +9,7 @@ import {
   maxListedControllers,
   maxListedUnwatched,
   type UnwatchedSite,
-} from '../../records/entrances/record.js';
+} from '../../records/entrances/record.ts';
 
 const healthyRank = 3;
 

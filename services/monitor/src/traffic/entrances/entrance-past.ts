@@ -9,13 +9,13 @@
  *     maintenance    status 503 with `Retry-After`                              is harm after the last announced time, or an hour
  *     removed        any failure after the owner has removed the backend        is forgotten after 30 minutes
  */
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.js';
-import { expiringFromMs } from '../../platform/probes/certificate-dates.js';
-import { isConclusive, isFailure, isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
-import { allowedOutageMs } from './entrance-checks.js';
-import type { VisitResult } from './entrance-request.js';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.ts';
+import { expiringFromMs } from '../../platform/probes/certificate-dates.ts';
+import { isConclusive, isFailure, isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
+import { allowedOutageMs } from './entrance-checks.ts';
+import type { VisitResult } from './entrance-request.ts';
 
 export type Learned = Pick<Entrance, 'usual' | 'hadValidCertificate'>;
 type Answer = Exclude<Entrance['usual'], 'none'>;

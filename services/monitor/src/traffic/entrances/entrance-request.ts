@@ -2,10 +2,10 @@
  * Requests one entrance as a visitor would: a GET without credentials, which follows the redirects within the site. A redirect
  * can choose only the path and the scheme. The address and the ports always come from the declaration.
  */
-import { type Declaration, isHostName } from '../../records/entrances/declaration.js';
+import { type Declaration, isHostName } from '../../records/entrances/declaration.ts';
 import { isLoopback } from '@starling/telemetry/machine/connections';
-import { CookieJar } from '../../platform/probes/cookie-jar.js';
-import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
+import { CookieJar } from '../../platform/probes/cookie-jar.ts';
+import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.ts';
 
 export const entranceTimeoutMs = 5_000;
 /**

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { EntranceShare } from './entrance-share.js';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { EntranceShare } from './entrance-share.ts';
 
 function nodesOf(count: number): NodeStatus[] {
   const ids = Array.from({ length: count }, (_, i) => createHash('sha256').update(`${i}`).digest('hex')).sort();

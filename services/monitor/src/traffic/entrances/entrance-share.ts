@@ -4,10 +4,10 @@
  */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { maxListedEntrances, proberCountFor } from '../../records/entrances/record.js';
-import { type Candidate, probersPerCheck, spreadProbers } from '../checks/assignment.js';
-import { entranceIntervalMs } from './entrance-checks.js';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { maxListedEntrances, proberCountFor } from '../../records/entrances/record.ts';
+import { type Candidate, probersPerCheck, spreadProbers } from '../checks/assignment.ts';
+import { entranceIntervalMs } from './entrance-checks.ts';
 
 /** All lists together have room for about 400 entrances with three probers each, which is as many as a node evaluates. */
 const maxStatements = 1_200;

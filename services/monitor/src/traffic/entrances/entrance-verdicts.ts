@@ -4,19 +4,19 @@
  */
 import { zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/findings/finder.js';
-import { consentingNodes } from '../../core/policy/outside-probers.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { consentingNodes } from '../../core/policy/outside-probers.ts';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { slotMs } from '../../platform/probes/strip.js';
-import type { Assignment } from '../checks/assignment.js';
-import { assignmentOfEntrances } from './entrance-checks.js';
+import { slotMs } from '../../platform/probes/strip.ts';
+import type { Assignment } from '../checks/assignment.ts';
+import { assignmentOfEntrances } from './entrance-checks.ts';
 import { derived } from '@starling/telemetry/records/derived';
-import { publicCheckOf } from './outside-witnesses.js';
-import { isFailure } from '../../platform/probes/outcomes.js';
-import { sideOf } from '../../records/side.js';
-import { checkQualityKind, errorPagesKind, steadyVotesKind, votesKind } from '../checks/record.js';
-import { areVotesFresh, type CheckVerdict, verdictsOf } from '../checks/verdicts.js';
+import { publicCheckOf } from './outside-witnesses.ts';
+import { isFailure } from '../../platform/probes/outcomes.ts';
+import { sideOf } from '../../records/side.ts';
+import { checkQualityKind, errorPagesKind, steadyVotesKind, votesKind } from '../checks/record.ts';
+import { areVotesFresh, type CheckVerdict, verdictsOf } from '../checks/verdicts.ts';
 
 type Entries = readonly { readonly check: number }[] | undefined;
 

@@ -1,12 +1,12 @@
 /** The findings about the sites of a host that no single check shows: a blocked port, and what was broken from the start. */
 import { groupBy, listOf, type NodeStatus, unableTo } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { quietIf } from '../../core/findings/quiet.js';
-import { type ReachedPort, reachedPortsKind } from './reached-ports.js';
-import { entrancesKind, type UnwatchedReason } from '../../records/entrances/record.js';
-import { tagOf } from '../../records/served-ports.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
+import { type ReachedPort, reachedPortsKind } from './reached-ports.ts';
+import { entrancesKind, type UnwatchedReason } from '../../records/entrances/record.ts';
+import { tagOf } from '../../records/served-ports.ts';
 
 type Report = ReachedPort & { readonly reporter: NodeId };
 

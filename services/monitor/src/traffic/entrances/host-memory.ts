@@ -1,10 +1,10 @@
 /** What a host remembers about its entrances across a restart, beside the list that it has published (saved-entrances.ts). */
 import type { Scheduler } from '@starling/runtime';
 import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { ContainerPorts } from '../../records/entrances/declaration.js';
-import { type Entrance, type EntranceList, isFailing, usualAnswers } from '../../records/entrances/record.js';
-import type { DeadEndOutage } from './dead-ends.js';
-import { type Inherited, isBroken, type OwnEntrance } from './own-entrance.js';
+import type { ContainerPorts } from '../../records/entrances/declaration.ts';
+import { type Entrance, type EntranceList, isFailing, usualAnswers } from '../../records/entrances/record.ts';
+import type { DeadEndOutage } from './dead-ends.ts';
+import { type Inherited, isBroken, type OwnEntrance } from './own-entrance.ts';
 
 type Past = Pick<Entrance, 'name' | 'usual' | 'hadValidCertificate' | 'usesTls'>;
 

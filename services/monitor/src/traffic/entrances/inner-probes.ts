@@ -5,12 +5,12 @@
  *     shop is down: no connection within 5s; the site answers at its router, but not at its public address
  */
 import { factsOf, type Finding, hostName } from '@starling/contract';
-import { type FinderView, withClause } from '../../core/findings/finder.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { isUnreached } from '../../platform/probes/outcomes.js';
-import { isFailing } from '../../records/entrances/record.js';
-import { lastPassesKind } from '../checks/record.js';
-import { type CheckPlace, type CheckVerdict, findEntry } from '../checks/verdicts.js';
+import { type FinderView, withClause } from '../../core/findings/finder.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { isUnreached } from '../../platform/probes/outcomes.ts';
+import { isFailing } from '../../records/entrances/record.ts';
+import { lastPassesKind } from '../checks/record.ts';
+import { type CheckPlace, type CheckVerdict, findEntry } from '../checks/verdicts.ts';
 
 function isOfPublicName({ target, isOnEachNode, entrance }: ServiceCheck): boolean {
   return entrance === undefined && target.protocol.startsWith('http') && !isOnEachNode;

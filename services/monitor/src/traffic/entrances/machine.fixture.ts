@@ -1,10 +1,10 @@
 /** A machine named web-1 with given files, listening ports and containers, whose entrances a test reads. */
-import type { ExpectedPort } from '../../records/entrances/declaration.js';
-import { MachineEntrances } from './machine.js';
-import { sourceSettings } from './node.js';
+import type { ExpectedPort } from '../../records/entrances/declaration.ts';
+import { MachineEntrances } from './machine.ts';
+import { sourceSettings } from './node.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { contextOf } from '../../core/feature/context.fixture.js';
-import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.ts';
+import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.ts';
 
 export interface MachineParts {
   /** A text that begins with `-> ` is a link. Null stands for a file or folder that is closed to the node. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openMachineEntrances } from './machine.fixture.js';
+import { openMachineEntrances } from './machine.fixture.ts';
 
 const container = (unit: string, ports: Record<number, number> = {}, routingLabels = {}) => ({
   unit: `container ${unit}`,

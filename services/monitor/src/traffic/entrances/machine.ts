@@ -5,28 +5,28 @@
 import { isDeepStrictEqual } from 'node:util';
 import { decodeOwner, groupBy } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
 import type {
   ContainerPorts,
   Declaration,
   DeclaredSites,
   EntranceSource,
   ExpectedPort,
-} from '../../records/entrances/declaration.js';
-import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';
+} from '../../records/entrances/declaration.ts';
+import type { Entrance, UnwatchedSite } from '../../records/entrances/record.ts';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import type { Port } from '@starling/telemetry/machine/ports';
 import { type consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { type choiceSettings, withChosenPaths, withoutLeftOut } from './choices.js';
-import { ContainerEntrances } from './container-entrances.js';
-import { type LocalDeclaration, type LocalSites, portDeclaration } from './containers.js';
-import { withFrontPages } from './names.js';
-import { Aliases } from './servers/aliases.js';
-import { type ServerSites, serverSites, withoutInnerSites } from './servers/server-sites.js';
-import { type WebServer, webServerNames, WebServers } from './servers/web-servers.js';
-import { placeRequests } from './vantage.js';
+import { type choiceSettings, withChosenPaths, withoutLeftOut } from './choices.ts';
+import { ContainerEntrances } from './container-entrances.ts';
+import { type LocalDeclaration, type LocalSites, portDeclaration } from './containers.ts';
+import { withFrontPages } from './names.ts';
+import { Aliases } from './servers/aliases.ts';
+import { type ServerSites, serverSites, withoutInnerSites } from './servers/server-sites.ts';
+import { type WebServer, webServerNames, WebServers } from './servers/web-servers.ts';
+import { placeRequests } from './vantage.ts';
 
 type Context = FeatureContext<ValidSettingValues<typeof consumerSettings & typeof choiceSettings>> & Needs<'probes'>;
 

@@ -1,8 +1,8 @@
 /** Validates the foreign texts of a declaration, and names its entrance. */
 import { createHash } from 'node:crypto';
-import { quoteSitePath } from '../../platform/foreign-text.js';
-import { type Declaration, isHostName } from '../../records/entrances/declaration.js';
-import { maxEntranceNameBytes, type UnwatchedReason } from '../../records/entrances/record.js';
+import { quoteSitePath } from '../../platform/foreign-text.ts';
+import { type Declaration, isHostName } from '../../records/entrances/declaration.ts';
+import { maxEntranceNameBytes, type UnwatchedReason } from '../../records/entrances/record.ts';
 
 const maxPathLength = 200;
 const plainQuery = /^[\p{L}\p{N}_./~@:,;=+&!$'()*?[\]%-]*$/u;

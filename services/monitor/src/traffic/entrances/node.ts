@@ -17,14 +17,14 @@
  * machine's own interfaces, or from a Service that selects pods or that a Gateway owns.
  */
 import type { ValidSettingValues } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import type { EntranceSource, ExpectedPort } from '../../records/entrances/declaration.js';
-import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import type { EntranceSource, ExpectedPort } from '../../records/entrances/declaration.ts';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
 import { consumerSettings, expectationSettings, watchedParts } from '@starling/telemetry/machine/settings';
-import { choiceSettings } from './choices.js';
-import { ClusterEntrances } from './cluster.js';
-import { MachineEntrances } from './machine.js';
+import { choiceSettings } from './choices.ts';
+import { ClusterEntrances } from './cluster.ts';
+import { MachineEntrances } from './machine.ts';
 
 export const sourceSettings = {
   ...daemonSetSettings,

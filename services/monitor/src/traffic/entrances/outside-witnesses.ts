@@ -6,13 +6,13 @@
  *     only the requests outside fail    a warning with both views, which lowers no uptime
  */
 import { createHash } from 'node:crypto';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { type AgreedEntrance, claimantsOf } from '../../records/entrances/agreed.js';
-import { isFailing } from '../../records/entrances/record.js';
-import { isAbsent, isLossProven, sideOf } from '../../records/side.js';
-import { asAbsent, type HostPlace, lastRecordMsOf } from './absent-hosts.js';
-import { checkOfEntrance, variantLimits } from './entrance-checks.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { type AgreedEntrance, claimantsOf } from '../../records/entrances/agreed.ts';
+import { isFailing } from '../../records/entrances/record.ts';
+import { isAbsent, isLossProven, sideOf } from '../../records/side.ts';
+import { asAbsent, type HostPlace, lastRecordMsOf } from './absent-hosts.ts';
+import { checkOfEntrance, variantLimits } from './entrance-checks.ts';
 
 /** After a cut or an outage, the probers on both sides have voted again within this time. */
 const recoverySeconds = 75;

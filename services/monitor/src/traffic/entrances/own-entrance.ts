@@ -1,14 +1,14 @@
 /** What a node keeps about one entrance that it requests (own-entrances.ts), and what the node states about it. */
 import type { Task } from '@starling/runtime';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { type Entrance, isFailing, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
-import type { DeadEnds, SuccessesOf } from './dead-ends.js';
-import type { EntrancePast } from './entrance-past.js';
-import type { EntranceRequest, VisitResult } from './entrance-request.js';
-import type { Turn } from './entrance-share.js';
-import type { SecondSigns } from './second-signs.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { type Entrance, isFailing, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.ts';
+import type { DeadEnds, SuccessesOf } from './dead-ends.ts';
+import type { EntrancePast } from './entrance-past.ts';
+import type { EntranceRequest, VisitResult } from './entrance-request.ts';
+import type { Turn } from './entrance-share.ts';
+import type { SecondSigns } from './second-signs.ts';
 
 export interface OwnEntrance {
   declaration: Declaration;

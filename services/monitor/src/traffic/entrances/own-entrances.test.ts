@@ -1,12 +1,12 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { EntranceList } from '../../records/entrances/record.js';
-import type { ProbeRequest } from '../../platform/probes/probes.js';
-import { ingress, service, sitesOf } from './cluster.fixture.js';
-import { OwnEntrances, type OwnEntrancesOptions } from './own-entrances.js';
-import { contextOf, type ContextParts } from '../../core/feature/context.fixture.js';
-import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
-import type { EntranceSource } from '../../records/entrances/declaration.js';
+import type { EntranceList } from '../../records/entrances/record.ts';
+import type { ProbeRequest } from '../../platform/probes/probes.ts';
+import { ingress, service, sitesOf } from './cluster.fixture.ts';
+import { OwnEntrances, type OwnEntrancesOptions } from './own-entrances.ts';
+import { contextOf, type ContextParts } from '../../core/feature/context.fixture.ts';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.ts';
+import type { EntranceSource } from '../../records/entrances/declaration.ts';
 
 function startEntrances(
   parts: ContextParts<never>,

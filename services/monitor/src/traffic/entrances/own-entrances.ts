@@ -6,11 +6,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { SubjectId } from '../../core/causes/subject.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf } from '../../core/findings/finder.js';
-import type { Declaration, DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
+import type { SubjectId } from '../../core/causes/subject.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
+import type { Declaration, DeclaredSites, EntranceSource } from '../../records/entrances/declaration.ts';
 import {
   type Entrance,
   entranceCountOf,
@@ -18,13 +18,13 @@ import {
   entrancesKind,
   hostScope,
   isFailing,
-} from '../../records/entrances/record.js';
-import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';
+} from '../../records/entrances/record.ts';
+import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.ts';
 import type { State } from '@starling/telemetry/feature/state';
-import type { Assignment } from '../checks/assignment.js';
-import { DeadEnds, type SuccessesOf } from './dead-ends.js';
-import { allowedOutageMs, checkOfEntrance, entranceIntervalMs, variantLimits } from './entrance-checks.js';
-import { controllerPathOf } from './entrance-findings.js';
+import type { Assignment } from '../checks/assignment.ts';
+import { DeadEnds, type SuccessesOf } from './dead-ends.ts';
+import { allowedOutageMs, checkOfEntrance, entranceIntervalMs, variantLimits } from './entrance-checks.ts';
+import { controllerPathOf } from './entrance-findings.ts';
 import {
   agreedPast,
   byName,
@@ -34,12 +34,12 @@ import {
   rankEntrances,
   withNotes,
   wasProvingItself,
-} from './entrance-list.js';
-import { EntrancePast, type Learned } from './entrance-past.js';
-import { EntranceRequest, type VisitResult } from './entrance-request.js';
-import { delayUntil, EntranceShare, type Turn } from './entrance-share.js';
-import { hostedChecksKind } from '../checks/record.js';
-import type { HostMemory } from './host-memory.js';
+} from './entrance-list.ts';
+import { EntrancePast, type Learned } from './entrance-past.ts';
+import { EntranceRequest, type VisitResult } from './entrance-request.ts';
+import { delayUntil, EntranceShare, type Turn } from './entrance-share.ts';
+import { hostedChecksKind } from '../checks/record.ts';
+import type { HostMemory } from './host-memory.ts';
 import {
   describe,
   gapOf,
@@ -48,12 +48,12 @@ import {
   needsNewPast,
   type OwnEntrance,
   withDeadEnd,
-} from './own-entrance.js';
-import { barredPauseMs, isKeptOut } from './refusals.js';
-import { replacementTest } from './replacement.js';
-import { SecondSigns } from './second-signs.js';
-import { SiteLosses } from './site-losses.js';
-import { droppedNames, failsWithOthers, turnsOf, variantsOf, withoutSharedCertificate } from './variants.js';
+} from './own-entrance.ts';
+import { barredPauseMs, isKeptOut } from './refusals.ts';
+import { replacementTest } from './replacement.ts';
+import { SecondSigns } from './second-signs.ts';
+import { SiteLosses } from './site-losses.ts';
+import { droppedNames, failsWithOthers, turnsOf, variantsOf, withoutSharedCertificate } from './variants.ts';
 
 export interface OwnEntrancesOptions extends Needs<'self' | 'network' | 'policy' | 'publish' | 'clock' | 'scheduler'> {
   readonly source: EntranceSource;

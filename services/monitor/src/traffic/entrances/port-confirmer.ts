@@ -13,18 +13,18 @@ import type { Finding } from '@starling/contract';
 import type { ConnectionId, EngineEvent } from '@starling/gossip';
 import type { NodeId } from '@starling/gossip/format';
 import { canonicalIp, type Task } from '@starling/runtime';
-import { subjectId } from '../../core/causes/subject.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { isLoopback } from '@starling/telemetry/machine/connections';
-import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.js';
-import { maxReachedPorts, reachedPortsKind } from './reached-ports.js';
-import { entrancesKind, hostScope, isFailing } from '../../records/entrances/record.js';
-import { tagOf } from '../../records/served-ports.js';
-import { entranceIntervalMs } from './entrance-checks.js';
-import { entranceTimeoutMs } from './entrance-request.js';
-import { isUsualWebPort } from './published-ports.js';
+import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
+import { maxReachedPorts, reachedPortsKind } from './reached-ports.ts';
+import { entrancesKind, hostScope, isFailing } from '../../records/entrances/record.ts';
+import { tagOf } from '../../records/served-ports.ts';
+import { entranceIntervalMs } from './entrance-checks.ts';
+import { entranceTimeoutMs } from './entrance-request.ts';
+import { isUsualWebPort } from './published-ports.ts';
 
 export interface SavedPort {
   readonly node: NodeId;

@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { policyStatusKind } from '../../core/policy/record.js';
-import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
-import { PublicSites, type PublicSitesOptions } from './public-sites.js';
+import { policyStatusKind } from '../../core/policy/record.ts';
+import { type Entrance, entrancesKind } from '../../records/entrances/record.ts';
+import { PublicSites, type PublicSitesOptions } from './public-sites.ts';
 
 const shop: Entrance = {
   name: 'shop.test',

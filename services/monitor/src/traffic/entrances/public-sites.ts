@@ -10,18 +10,18 @@
 import { groupBy } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
-import type { Needs } from '../../core/feature/needs.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { outsideProbersOf } from '../../core/policy/outside-probers.js';
-import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';
-import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
-import { publicNameOf } from '../../records/entrances/public-name.js';
-import type { Entrance } from '../../records/entrances/record.js';
-import type { SavedVotes } from '../checks/saved-votes.js';
-import { publicCheckOf } from './outside-witnesses.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { outsideProbersOf } from '../../core/policy/outside-probers.ts';
+import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.ts';
+import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.ts';
+import { publicNameOf } from '../../records/entrances/public-name.ts';
+import type { Entrance } from '../../records/entrances/record.ts';
+import type { SavedVotes } from '../checks/saved-votes.ts';
+import { publicCheckOf } from './outside-witnesses.ts';
 
 export interface PublicSitesOptions extends Needs<'self' | 'network'>, Pick<FeatureContext, 'blindSpots'> {
   readonly probe: (request: ProbeRequest) => Promise<ProbeResult>;

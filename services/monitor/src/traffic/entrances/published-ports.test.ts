@@ -2,10 +2,10 @@
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
-import { openSystemProbes } from '../../platform/probes/system-probes.js';
-import { EntranceRequest } from './entrance-request.js';
-import { PublishedPorts } from './published-ports.js';
+import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.ts';
+import { openSystemProbes } from '../../platform/probes/system-probes.ts';
+import { EntranceRequest } from './entrance-request.ts';
+import { PublishedPorts } from './published-ports.ts';
 
 async function listen(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

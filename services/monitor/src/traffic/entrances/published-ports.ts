@@ -2,9 +2,9 @@
  * Finds out which published ports of containers speak HTTP. The usual web ports are taken at their word, the ports of
  * well-known other protocols are never touched, and any other port is asked once (platform/probes/protocol-exchange.ts).
  */
-import type { Entrance } from '../../records/entrances/record.js';
+import type { Entrance } from '../../records/entrances/record.ts';
 import type { ListedContainer, TcpPort } from '@starling/telemetry/machine/engine-api';
-import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
+import type { ProbeResult, Probes } from '../../platform/probes/probes.ts';
 
 export interface WebPort extends Pick<TcpPort, 'port' | 'address'> {
   readonly hasTls: boolean;

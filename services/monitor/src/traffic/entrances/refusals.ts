@@ -2,9 +2,9 @@
  * Tells a site that keeps this machine out from a site that is down. A site that admits only its CDN answers the node with 403,
  * while all visitors are served. Such an entrance is barred: it is listed as not watched until it lets the node in again.
  */
-import { isConclusive, isUnreached } from '../../platform/probes/outcomes.js';
-import { entranceTimeoutMs, isTimeout, type Send, type VisitResult } from './entrance-request.js';
-import type { OwnEntrance } from './own-entrance.js';
+import { isConclusive, isUnreached } from '../../platform/probes/outcomes.ts';
+import { entranceTimeoutMs, isTimeout, type Send, type VisitResult } from './entrance-request.ts';
+import type { OwnEntrance } from './own-entrance.ts';
 
 /** A barred entrance is requested this rarely, since its server may log each refusal. The pause ends before a loss is confirmed. */
 export const barredPauseMs = 4 * 60_000;

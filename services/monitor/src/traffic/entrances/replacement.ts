@@ -3,13 +3,13 @@
  * way than the entrance does, so that entrance stays as the check's inner probe (inner-probes.ts).
  */
 import { hostName, isLoopbackName } from '@starling/contract';
-import { hostScope } from '../../records/entrances/record.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf } from '../../core/findings/finder.js';
-import { isSelected } from '../../core/policy/selector.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { hostingNodeOf } from '../checks/findings.js';
-import { innerNameOf } from './inner-probes.js';
+import { hostScope } from '../../records/entrances/record.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf } from '../../core/findings/finder.ts';
+import { isSelected } from '../../core/policy/selector.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { hostingNodeOf } from '../checks/findings.ts';
+import { innerNameOf } from './inner-probes.ts';
 
 /** Returns a test for the entrances whose target, or whose name, a check of the policy has. */
 export function replacementTest(

@@ -3,9 +3,9 @@
  * one rule passes its requests on to the next rule. So the table also tells whether a request could reach another namespace.
  */
 import { groupBy } from '@starling/contract';
-import type { ClusterRoute, RouteRule } from '../../platform/kubernetes/routes.js';
-import type { Controller } from './controllers.js';
-import { literalPathOf, requestPathOf, splitPattern, withoutQuery } from './names.js';
+import type { ClusterRoute, RouteRule } from '../../platform/kubernetes/routes.ts';
+import type { Controller } from './controllers.ts';
+import { literalPathOf, requestPathOf, splitPattern, withoutQuery } from './names.ts';
 
 /** One rule of a route at one host and listener, with what follows from the other objects. */
 export interface Claim {

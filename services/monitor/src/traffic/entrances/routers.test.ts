@@ -1,10 +1,10 @@
 /** The objects have the shapes that the Gateway API, Cilium and Traefik's chart give them. */
 import { describe, expect, it } from 'vitest';
-import type { IngressRoute } from '../../watchers/ingress-routes.js';
-import { gatewayOf, httpRouteOf, ingressClassOf, ingressRouteOf } from '../../watchers/routes.js';
-import type { ClusterGateway, ClusterRoute, RoutedService } from '../../platform/kubernetes/routes.js';
-import { entrancesOf, httpRoute, ingress, metadataOf, service, sitesOf, skippedRoutersOf } from './cluster.fixture.js';
-import { withRejectedRoutes } from './routes.js';
+import type { IngressRoute } from '../../watchers/ingress-routes.ts';
+import { gatewayOf, httpRouteOf, ingressClassOf, ingressRouteOf } from '../../watchers/routes.ts';
+import type { ClusterGateway, ClusterRoute, RoutedService } from '../../platform/kubernetes/routes.ts';
+import { entrancesOf, httpRoute, ingress, metadataOf, service, sitesOf, skippedRoutersOf } from './cluster.fixture.ts';
+import { withRejectedRoutes } from './routes.ts';
 
 describe('an HTTPRoute', () => {
   const gateway = (name: string, ...hosts: string[]): ClusterGateway =>

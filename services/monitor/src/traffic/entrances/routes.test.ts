@@ -1,8 +1,8 @@
 /** The objects have the shapes that the charts and manuals of Traefik, ingress-nginx, the Gateway API and KEDA give them. */
 import { describe, expect, it } from 'vitest';
-import { gatewayOf, ingressClassOf } from '../../watchers/routes.js';
-import { Backends } from './backends.js';
-import { entrancesOf, httpRoute, ingress, metadataOf, type PathRule, service, sitesOf } from './cluster.fixture.js';
+import { gatewayOf, ingressClassOf } from '../../watchers/routes.ts';
+import { Backends } from './backends.ts';
+import { entrancesOf, httpRoute, ingress, metadataOf, type PathRule, service, sitesOf } from './cluster.fixture.ts';
 
 const balanced = { loadBalancer: { ingress: [{ ip: '203.0.113.7' }] } };
 

@@ -1,15 +1,15 @@
 /** Turns the routes of a cluster into entrances, and says why a declared site gets none. */
 import { declarerOf, groupBy } from '@starling/contract';
-import { counterTagOf, maxCounterTags } from '../../records/entrances/counter-tags.js';
-import { type Declaration, type DeclaredSites, wakesBackend } from '../../records/entrances/declaration.js';
-import { maxClusterEntrances, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
-import type { RoutedService, RouteRule, RouteSnapshot } from '../../platform/kubernetes/routes.js';
-import { Backends } from './backends.js';
-import { claimsOf } from './claims.js';
-import { addressOf, Controllers, namespaceOf, parentKeyOf, selectsPods } from './controllers.js';
-import { choiceOf, entranceNameOf, isChallenge, requestHostOf, shortestPaths, withFrontPages } from './names.js';
-import { type Claim, pathOf, RouteTable } from './route-table.js';
-import { skippedRouters, unreadKindGaps } from './skipped-routers.js';
+import { counterTagOf, maxCounterTags } from '../../records/entrances/counter-tags.ts';
+import { type Declaration, type DeclaredSites, wakesBackend } from '../../records/entrances/declaration.ts';
+import { maxClusterEntrances, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.ts';
+import type { RoutedService, RouteRule, RouteSnapshot } from '../../platform/kubernetes/routes.ts';
+import { Backends } from './backends.ts';
+import { claimsOf } from './claims.ts';
+import { addressOf, Controllers, namespaceOf, parentKeyOf, selectsPods } from './controllers.ts';
+import { choiceOf, entranceNameOf, isChallenge, requestHostOf, shortestPaths, withFrontPages } from './names.ts';
+import { type Claim, pathOf, RouteTable } from './route-table.ts';
+import { skippedRouters, unreadKindGaps } from './skipped-routers.ts';
 
 /** One namespace must not use up the entrances of the cluster. */
 const maxEntrancesOfNamespace = 2_500;

@@ -1,6 +1,6 @@
 /** The file that keeps what a node has learned about its entrances, so that an outage outlasts a restart of the node. */
 import { toHex } from '@starling/gossip/format';
-import { type EntranceList, entrancesKind } from '../../records/entrances/record.js';
+import { type EntranceList, entrancesKind } from '../../records/entrances/record.ts';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { encodeWithin } from '@starling/telemetry/records/shrinking';
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { ProbeOutcome } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import type { Entrance } from '../../records/entrances/record.js';
-import { fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { SecondSigns } from './second-signs.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { ProbeOutcome } from '../../platform/probes/outcomes.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import type { Entrance } from '../../records/entrances/record.ts';
+import { fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { SecondSigns } from './second-signs.ts';
 
 function viewWith(reports: readonly WorkloadReport[]): FinderView {
   const record = { scope: 'a', isNotifying: true, reports };

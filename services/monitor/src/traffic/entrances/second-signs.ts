@@ -6,15 +6,15 @@
  * - A router answers 404 for a route that it has dropped or has not loaded. That status must not end an outage.
  * - A controller that refuses a connection may only be restarting (controller-restart.ts).
  */
-import type { FinderView } from '../../core/findings/finder.js';
-import { isConclusive, isFailure, isUnreached } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.js';
-import { reportedService, reportedWorkload } from '../../records/kubernetes/reported-clusters.js';
-import { ControllerRestart } from './controller-restart.js';
-import { hasFailingRequests } from '../../records/request-counts.js';
-import { allowedOutageMs } from './entrance-checks.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { isConclusive, isFailure, isUnreached } from '../../platform/probes/outcomes.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.ts';
+import { reportedService, reportedWorkload } from '../../records/kubernetes/reported-clusters.ts';
+import { ControllerRestart } from './controller-restart.ts';
+import { hasFailingRequests } from '../../records/request-counts.ts';
+import { allowedOutageMs } from './entrance-checks.ts';
 
 /** Keeps the evidence about the present run of failed requests to one entrance. */
 export class SecondSigns {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { UnwatchedSite } from '../../records/entrances/record.js';
-import { SiteLosses } from './site-losses.js';
+import type { UnwatchedSite } from '../../records/entrances/record.ts';
+import { SiteLosses } from './site-losses.ts';
 
 const shop = { name: 'shop.example', declaredBy: 'nginx' };
 const unread: UnwatchedSite = { name: 'further sites of nginx', declaredBy: 'nginx', reason: 'unreadable' };

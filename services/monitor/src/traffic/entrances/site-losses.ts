@@ -5,9 +5,9 @@
  */
 import { gapReasonOf } from '@starling/contract';
 import { lossDelayMs } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { DeclaredSites } from '../../records/entrances/declaration.js';
-import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { DeclaredSites } from '../../records/entrances/declaration.ts';
+import type { Entrance, UnwatchedSite } from '../../records/entrances/record.ts';
 
 type Site = Pick<Entrance, 'name' | 'declaredBy'>;
 /** One object stands for one loss from its start to its end, so that its timer finds it after a change of the reason. */

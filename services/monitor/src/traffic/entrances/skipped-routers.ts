@@ -1,9 +1,9 @@
 /** Lists the parts of the visitors' way that no request takes. A fault of such a part stays unseen. */
-import type { RouteSnapshot } from '../../platform/kubernetes/routes.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import type { UnwatchedSite } from '../../records/entrances/record.js';
-import { entranceNameOf } from './names.js';
-import type { Claim } from './route-table.js';
+import type { RouteSnapshot } from '../../platform/kubernetes/routes.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import type { UnwatchedSite } from '../../records/entrances/record.ts';
+import { entranceNameOf } from './names.ts';
+import type { Claim } from './route-table.ts';
 
 /** Returns each router once, however many sites it serves. */
 export function skippedRouters(requested: readonly (readonly [Claim, Declaration])[]): UnwatchedSite[] {

@@ -1,8 +1,8 @@
 /** A team that may write routes in its own namespace cannot make nodes request another team's site. */
 import { expect, it } from 'vitest';
-import { gatewayOf } from '../../watchers/routes.js';
-import type { ClusterRoute } from '../../platform/kubernetes/routes.js';
-import { entrancesOf, httpRoute, ingress, metadataOf, service, sitesOf } from './cluster.fixture.js';
+import { gatewayOf } from '../../watchers/routes.ts';
+import type { ClusterRoute } from '../../platform/kubernetes/routes.ts';
+import { entrancesOf, httpRoute, ingress, metadataOf, service, sitesOf } from './cluster.fixture.ts';
 
 const controllerAddress = '10.0.0.9';
 const services = [service('ingress/traefik', controllerAddress, [80]), service('team/web', '10.0.0.2', [80])];

@@ -1,6 +1,6 @@
 /** Reads the rule of a Traefik router, such as ``Host(`a.example`) && !(PathPrefix(`/admin`) || Method(`POST`))``. */
-import type { RouteRule } from '../../platform/kubernetes/routes.js';
-import { literalPathOf } from './names.js';
+import type { RouteRule } from '../../platform/kubernetes/routes.ts';
+import { literalPathOf } from './names.ts';
 
 /** One way to match a rule. */
 export interface Alternative {

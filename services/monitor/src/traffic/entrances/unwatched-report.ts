@@ -1,7 +1,7 @@
 /** Says for `/v1/checks` which declared sites are not watched, why, and what would change that. */
 import { type ChecksResponse, gapReasonOf, printable } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { unwatchedSites } from '../../records/entrances/unwatched.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { unwatchedSites } from '../../records/entrances/unwatched.ts';
 
 const maxReportedSites = 200;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { choiceSettings } from './choices.js';
-import { type MachineParts, openMachineEntrances } from './machine.fixture.js';
+import { choiceSettings } from './choices.ts';
+import { type MachineParts, openMachineEntrances } from './machine.fixture.ts';
 
 const mainFiles = {
   nginx: '/etc/nginx/nginx.conf',

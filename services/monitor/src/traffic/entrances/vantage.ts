@@ -5,11 +5,11 @@
  */
 import { isIP } from 'node:net';
 import { isLoopback } from '@starling/telemetry/machine/connections';
-import type { Declaration, DeclaredSites, Variant } from '../../records/entrances/declaration.js';
-import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.js';
-import type { LocalDeclaration, SiteSockets } from './containers.js';
-import { entranceNameOf, requestHostOf, siteOfEntrance } from './names.js';
-import { type AccessRule, admits, isLocalOnly, refusesEverybody, rulesFor } from './servers/access.js';
+import type { Declaration, DeclaredSites, Variant } from '../../records/entrances/declaration.ts';
+import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.ts';
+import type { LocalDeclaration, SiteSockets } from './containers.ts';
+import { entranceNameOf, requestHostOf, siteOfEntrance } from './names.ts';
+import { type AccessRule, admits, isLocalOnly, refusesEverybody, rulesFor } from './servers/access.ts';
 
 const maxAddressesOfFamily = 4;
 const loopbackAddresses = ['127.0.0.1', '::1'];

@@ -7,13 +7,13 @@
  * - A failure counts only if the site's first name does not share it, so names that fail together are one incident.
  */
 import { groupBy } from '@starling/contract';
-import { outcomes } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
-import type { Declaration } from '../../records/entrances/declaration.js';
-import { isFailing } from '../../records/entrances/record.js';
-import type { Send, VisitResult } from './entrance-request.js';
-import type { Turn } from './entrance-share.js';
-import type { OwnEntrance } from './own-entrance.js';
+import { outcomes } from '../../platform/probes/outcomes.ts';
+import type { ProbeResult } from '../../platform/probes/probes.ts';
+import type { Declaration } from '../../records/entrances/declaration.ts';
+import { isFailing } from '../../records/entrances/record.ts';
+import type { Send, VisitResult } from './entrance-request.ts';
+import type { Turn } from './entrance-share.ts';
+import type { OwnEntrance } from './own-entrance.ts';
 
 /** Returns the variants of the given sites as declarations. */
 export function variantsOf(sites: readonly Declaration[]): Declaration[] {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { graphOf } from '../../core/causes/graph.fixture.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { healthyReport, type ServiceReport, serviceReportsKind } from '../common/service-reports.js';
-import { CulpritSearch } from './culprits.js';
+import { graphOf } from '../../core/causes/graph.fixture.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { healthyReport, type ServiceReport, serviceReportsKind } from '../common/service-reports.ts';
+import { CulpritSearch } from './culprits.ts';
 
 const holdAt = (port: number) => [{ port, longestMs: 9_000, sinceMs: 0, isStuck: false }];
 const graph = graphOf({

@@ -2,9 +2,9 @@
  * Follows the reports downwards from a symptom, to the deepest services that show a sign and wait for nobody. Sites that
  * share such a service are one incident. Only a frozen service is a cause; the other signs are leads (observations.ts).
  */
-import type { Graph } from '../../core/causes/graph.js';
-import { type Need, parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { type Need, parseSubject, type SubjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import {
   areUnusual,
@@ -14,7 +14,7 @@ import {
   serviceReportsKind,
   unixPort,
   type Wait,
-} from '../common/service-reports.js';
+} from '../common/service-reports.ts';
 import {
   calledServers,
   edgesOf,
@@ -25,7 +25,7 @@ import {
   reportOf,
   serversAt,
   unseenPortOf,
-} from './services.js';
+} from './services.ts';
 
 /** The signs of a fault, from the strongest to the weakest. */
 const signs = ['frozen', 'waiting', 'errors', 'crowded'] as const;

@@ -2,12 +2,12 @@
 import { startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { Graph } from '../../core/causes/graph.js';
-import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
-import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { localServicesKind } from '../common/local-services-record.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
+import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
+import { localServicesKind } from '../common/local-services-record.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import {
@@ -16,20 +16,20 @@ import {
   publicUnitName,
   workloadUnitOf,
 } from '@starling/telemetry/machine/unit-names';
-import { servedPortsKind } from '../../records/served-ports.js';
-import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../common/service-reports.js';
-import type { LogJudge } from './log-judge.js';
-import { type LogReport, reportOnLog } from './log-report.js';
-import { listOtherServices } from './other-services.js';
+import { servedPortsKind } from '../../records/served-ports.ts';
+import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../common/service-reports.ts';
+import type { LogJudge } from './log-judge.ts';
+import { type LogReport, reportOnLog } from './log-report.ts';
+import { listOtherServices } from './other-services.ts';
 import { stateOfGroup } from '@starling/telemetry/machine/processes';
-import { RecentSymptoms } from './recent-symptoms.js';
-import { Sampler } from './sampler.js';
-import type { Baselines } from './saved-waits.js';
-import { countClients, isSymptom, maxSubjects, serversAt, unitOf } from './services.js';
-import type { Connection } from './sockets.js';
-import { type Examination, isAlarming, reportOnUnit, type UnitSample } from './unit-report.js';
-import { minSamples } from './usual-waits.js';
-import type { SampleContext, UnusualWait } from './waits.js';
+import { RecentSymptoms } from './recent-symptoms.ts';
+import { Sampler } from './sampler.ts';
+import type { Baselines } from './saved-waits.ts';
+import { countClients, isSymptom, maxSubjects, serversAt, unitOf } from './services.ts';
+import type { Connection } from './sockets.ts';
+import { type Examination, isAlarming, reportOnUnit, type UnitSample } from './unit-report.ts';
+import { minSamples } from './usual-waits.ts';
+import type { SampleContext, UnusualWait } from './waits.ts';
 
 export type ExaminerContext = Needs<
   'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'blindSpots' | 'findings' | 'graph'

@@ -1,18 +1,18 @@
 /** Turns the culprits of the examination into findings. The rules of causes then decide what each finding explains. */
 import { factsOf, type Finding, formatCount, groupBy, startMsOf } from '@starling/contract';
-import { blame } from '../../core/causes/blame.js';
-import { doubts, stoppedSubjectsOf } from '../../core/causes/evidence.js';
-import type { Graph } from '../../core/causes/graph.js';
-import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
+import { blame } from '../../core/causes/blame.ts';
+import { doubts, stoppedSubjectsOf } from '../../core/causes/evidence.ts';
+import type { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { localServicesKind } from '../common/local-services-record.js';
+import { localServicesKind } from '../common/local-services-record.ts';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { hasSignOfFault, serviceReportsKind } from '../common/service-reports.js';
-import { type Culprit, CulpritSearch } from './culprits.js';
-import { describeErrors } from './log-report.js';
-import { withoutHarmlessWaits } from './long-requests.js';
+import { hasSignOfFault, serviceReportsKind } from '../common/service-reports.ts';
+import { type Culprit, CulpritSearch } from './culprits.ts';
+import { describeErrors } from './log-report.ts';
+import { withoutHarmlessWaits } from './long-requests.ts';
 import {
   describeLongest,
   describeLostServers,
@@ -24,8 +24,8 @@ import {
   reportOf,
   serversAt,
   unitOf,
-} from './services.js';
-import { statementOfCulprit } from './statements.js';
+} from './services.ts';
+import { statementOfCulprit } from './statements.ts';
 
 const causesBySign = {
   frozen: 'service-frozen',

@@ -1,6 +1,6 @@
 /** The findings about a service that runs, but fails its clients (docs/investigate/incidents.md). */
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
-import { endOfHang } from './outcome.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
+import { endOfHang } from './outcome.ts';
 
 export const examinationKinds: FindingKinds = {
   'service-waiting': {

@@ -1,9 +1,9 @@
 /** Says before any outage which logs a node cannot read although it was told to, with the reason and the remedy. */
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteBlindSpot, noteRead, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
 import type { Unknown } from '@starling/telemetry/machine/files';
-import { LogJudge } from './log-judge.js';
-import { askJournal, ServiceLog } from './logs.js';
+import { LogJudge } from './log-judge.ts';
+import { askJournal, ServiceLog } from './logs.ts';
 
 const intervalMs = 60_000;
 const probeBytes = 4_096;

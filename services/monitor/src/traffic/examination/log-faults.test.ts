@@ -1,13 +1,13 @@
 /** Faults of real programs, with the lines that these programs log. */
 import { describe, expect, it } from 'vitest';
-import type { Graph } from '../../core/causes/graph.js';
-import { contextOf } from '../../core/feature/context.fixture.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { contextOf } from '../../core/feature/context.fixture.ts';
 import { known } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { LogJudge } from './log-judge.js';
-import { lastWordsOf } from './log-patterns.js';
-import { type LogReport, reportOnLog } from './log-report.js';
-import { realLines } from './real-lines.fixture.js';
+import { LogJudge } from './log-judge.ts';
+import { lastWordsOf } from './log-patterns.ts';
+import { type LogReport, reportOnLog } from './log-report.ts';
+import { realLines } from './real-lines.fixture.ts';
 
 const symptomAtMs = 1_800_000_000_000;
 const server = { subject: 'unit/self/container app', ports: [9_000] };

@@ -7,13 +7,13 @@
  * these marks.
  */
 import { basename } from 'node:path/posix';
-import { withoutAddresses } from '../../platform/foreign-text.js';
+import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { type Unknown, unknown } from '@starling/telemetry/machine/files';
 import type { FileStatus, OpenFile } from '@starling/telemetry/machine/host';
 import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { Excerpt } from './log-patterns.js';
-import { describeClosedFile, textBetween } from './log-source.js';
+import type { Excerpt } from './log-patterns.ts';
+import { describeClosedFile, textBetween } from './log-source.ts';
 
 /** How far back the marks reach. */
 export const logMemoryMs = 20 * 60_000;

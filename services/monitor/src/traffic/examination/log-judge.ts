@@ -7,12 +7,12 @@
  */
 import { BoundedMap } from '@starling/gossip';
 import type { WatchedSources } from '@starling/telemetry/records/blind-spots';
-import { withoutAddresses } from '../../platform/foreign-text.js';
+import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { known, type Result, type Unknown, unknown } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { type ErrorLine, reportLimits, type ServiceReport } from '../common/service-reports.js';
-import { logMemoryMs } from './log-files.js';
+import { type ErrorLine, reportLimits, type ServiceReport } from '../common/service-reports.ts';
+import { logMemoryMs } from './log-files.ts';
 import {
   byImportance,
   compare,
@@ -24,9 +24,9 @@ import {
   type Tally,
   tallyOf,
   unseenIn,
-} from './log-patterns.js';
-import type { Log } from './log-source.js';
-import { ServiceLog } from './logs.js';
+} from './log-patterns.ts';
+import type { Log } from './log-source.ts';
+import { ServiceLog } from './logs.ts';
 
 const maxWatchedUnits = 256;
 /** A fault begins at most this long before its symptom is dated. */

@@ -2,9 +2,9 @@
  * Finds the part of a record that says why: the last exception of a trace, the message and the error of a structured record,
  * or the text after the header of a line. All other fields are left out, and each part passes the allow-list.
  */
-import { maxQuotationBytes, quoteForeignText, shortenQuotation } from '../../platform/foreign-text.js';
-import { systemErrorTexts } from '../../platform/foreign-text/vocabulary.js';
-import { exceptionIn, type LogRecord, nginxRequest, RecordSplitter } from './log-records.js';
+import { maxQuotationBytes, quoteForeignText, shortenQuotation } from '../../platform/foreign-text.ts';
+import { systemErrorTexts } from '../../platform/foreign-text/vocabulary.ts';
+import { exceptionIn, type LogRecord, nginxRequest, RecordSplitter } from './log-records.ts';
 
 export interface Message {
   /** The words by which records of one kind are counted together. */

@@ -1,8 +1,8 @@
 /** Notes in a finding where its quoted line was read, so that the first command can show that line. */
 import { type ExaminedService, factsOf, type Finding, printable } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { reportOf } from './services.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { reportOf } from './services.ts';
 
 /** The quoted line is usually the cause's own. If a silent server fails its clients, the line is from a client's log. */
 export function withLogOrigin(finding: Finding, graph: Graph, view: FinderView): Finding {

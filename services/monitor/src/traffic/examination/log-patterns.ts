@@ -1,9 +1,9 @@
 /** Counts the records of a log by their patterns, and finds the new patterns. Many healthy services log errors all day. */
-import { type ErrorLine, reportLimits } from '../common/service-reports.js';
-import { fingerprintOf } from './log-fingerprint.js';
-import type { Level } from './log-levels.js';
-import { type Message, messageOf, withFurtherPart } from './log-messages.js';
-import { type LogRecord, RecordSplitter } from './log-records.js';
+import { type ErrorLine, reportLimits } from '../common/service-reports.ts';
+import { fingerprintOf } from './log-fingerprint.ts';
+import type { Level } from './log-levels.ts';
+import { type Message, messageOf, withFurtherPart } from './log-messages.ts';
+import { type LogRecord, RecordSplitter } from './log-records.ts';
 
 /** What a service has logged in a span of time, oldest first. A long text comes in pieces, so that the node does not stall. */
 export interface Excerpt {

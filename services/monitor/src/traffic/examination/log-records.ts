@@ -1,7 +1,7 @@
 /** Splits the text of a log into records. A record is a line with its continuation lines, such as a stack trace. */
 import { stripVTControlCharacters } from 'node:util';
-import { fingerprintOf } from './log-fingerprint.js';
-import { type Header, headerOf, type Level, noHeader } from './log-levels.js';
+import { fingerprintOf } from './log-fingerprint.ts';
+import { type Header, headerOf, type Level, noHeader } from './log-levels.ts';
 
 export interface LogRecord {
   readonly header: Header;

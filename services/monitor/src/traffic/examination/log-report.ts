@@ -1,14 +1,14 @@
 /** Makes the part of a service's report that comes from its log. */
 import { decodeOwner } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { isContainerUnit, publicUnitName } from '@starling/telemetry/machine/unit-names';
-import { reportLimits, type ServiceReport } from '../common/service-reports.js';
-import { distinct, type FoundLine, type LogJudge, type RelayedLine, reportedLines } from './log-judge.js';
-import { edgesOf, portsOf, programAt } from './services.js';
+import { reportLimits, type ServiceReport } from '../common/service-reports.ts';
+import { distinct, type FoundLine, type LogJudge, type RelayedLine, reportedLines } from './log-judge.ts';
+import { edgesOf, portsOf, programAt } from './services.ts';
 
 export type LogReport = Pick<ServiceReport, 'hasLog' | 'errors' | 'logSource' | 'namedPorts' | 'gaps'>;
 

@@ -1,10 +1,10 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { Graph } from '../../core/causes/graph.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { fact, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { podReportsKind } from '../common/service-reports.js';
-import { withPodErrors } from './pods.js';
+import { Graph } from '../../core/causes/graph.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { fact, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
+import { podReportsKind } from '../common/service-reports.ts';
+import { withPodErrors } from './pods.ts';
 
 it('a member outside every cluster cannot put error lines under a workload', () => {
   const errors = [{ text: 'ERROR the disk is broken', perMinute: 9 }];

@@ -3,7 +3,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { type Unknown, unknown } from '@starling/telemetry/machine/files';
 import type { OpenFile } from '@starling/telemetry/machine/host';
-import type { Excerpt } from './log-patterns.js';
+import type { Excerpt } from './log-patterns.ts';
 
 /** The excerpt of each source, or the reason why there is none. The name of a source is the path of a file,
  * `POD/CONTAINER`, or a word without a slash. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { LogJudge } from './log-judge.js';
-import { compare, type Tally, tallyOf } from './log-patterns.js';
-import { namesServer } from './log-report.js';
-import { obstacleToPodLogs, PodLog } from './pod-logs.js';
+import { LogJudge } from './log-judge.ts';
+import { compare, type Tally, tallyOf } from './log-patterns.ts';
+import { namesServer } from './log-report.ts';
+import { obstacleToPodLogs, PodLog } from './pod-logs.ts';
 
 const group = '/sys/fs/cgroup/system.slice/postgresql.service';
 const serviceUser = 104;

@@ -1,13 +1,13 @@
 /** Reads the last minutes of a service's log, from the journal or the container engine, and from the service's log files. */
-import { quoteForeignText } from '../../platform/foreign-text.js';
+import { quoteForeignText } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { type Unknown, unknown } from '@starling/telemetry/machine/files';
 import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { processesAt, processesIn } from '@starling/telemetry/machine/processes';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
-import { LogFile, openLogsOf, ownedLogsOf } from './log-files.js';
-import type { Excerpt } from './log-patterns.js';
-import type { Excerpts, Log } from './log-source.js';
+import { LogFile, openLogsOf, ownedLogsOf } from './log-files.ts';
+import type { Excerpt } from './log-patterns.ts';
+import type { Excerpts, Log } from './log-source.ts';
 
 const searchIntervalMs = 10 * 60_000;
 /** The journal and the engine are asked for a number of lines, and answer in one piece. */

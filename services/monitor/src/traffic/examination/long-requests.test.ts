@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/findings/finder.js';
-import { withoutHarmlessWaits } from './long-requests.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { withoutHarmlessWaits } from './long-requests.ts';
 
 it.each([
   [{ state: 'doubtful', slow: 20 }, false],

@@ -3,8 +3,8 @@
  * two apart: long polls end with good answers, and leave the fast answers as they were (requests/counter-judge.ts).
  */
 import { factsOf, type Finding, groupBy } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { type CountedRequests, requestCountsKind } from '../../records/request-counts.ts';
 
 /** This share of slow answers would have opened an alarm if visitors were worse off. */
 const alarmingShare = 0.28;

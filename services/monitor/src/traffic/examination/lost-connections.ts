@@ -4,8 +4,8 @@
  * attempt lasts milliseconds and ends with a reset, so the sockets look the same as the sockets of a paused pool.
  */
 import { groupBy } from '@starling/contract';
-import type { Connection } from './sockets.js';
-import type { SampleContext } from './waits.js';
+import type { Connection } from './sockets.ts';
+import type { SampleContext } from './waits.ts';
 
 interface Edge extends Pick<Connection, 'unit' | 'port'> {
   /** The Unix time at which each connection of the latest sample was first seen. */

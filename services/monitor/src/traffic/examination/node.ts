@@ -16,22 +16,22 @@
  * that no check covers.
  */
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature, FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { logSettings } from '../../platform/foreign-text/settings.js';
-import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { logSettings } from '../../platform/foreign-text/settings.ts';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
 import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
-import { tagOf } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../common/service-reports.js';
-import { dependenciesKind } from '../../records/used-ports.js';
-import { Examiner } from './examiner.js';
-import { withCulprits } from './findings.js';
-import { startLogJudge } from './log-access.js';
-import { withObservations } from './observations.js';
-import { examinePods, withPodErrors } from './pods.js';
-import { Baselines, usualWaitsFile } from './saved-waits.js';
-import { withTrails } from './trail.js';
-import { openWorkloadWaits, publishWorkloadWaits } from './workload-waits.js';
+import { tagOf } from '../../records/served-ports.ts';
+import { serviceReportsKind } from '../common/service-reports.ts';
+import { dependenciesKind } from '../../records/used-ports.ts';
+import { Examiner } from './examiner.ts';
+import { withCulprits } from './findings.ts';
+import { startLogJudge } from './log-access.ts';
+import { withObservations } from './observations.ts';
+import { examinePods, withPodErrors } from './pods.ts';
+import { Baselines, usualWaitsFile } from './saved-waits.ts';
+import { withTrails } from './trail.ts';
+import { openWorkloadWaits, publishWorkloadWaits } from './workload-waits.ts';
 
 const settings = {
   ...logSettings,

@@ -1,10 +1,10 @@
 /** Turns the reports of the examination into leads, the deepest service first. core/causes/leads.ts ranks the leads. */
 import { factsOf, type Finding, groupBy, type Lead, printable, startMsOf } from '@starling/contract';
-import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.js';
-import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads.js';
-import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
+import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.ts';
+import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads.ts';
+import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import {
   areUnusual,
@@ -12,12 +12,12 @@ import {
   hasSignOfFault,
   type ServiceReport,
   serviceReportsKind,
-} from '../common/service-reports.js';
-import { podReportsOf } from './pods.js';
-import { isSymptom, nameOfService, reportOf, unitOf } from './services.js';
-import { wordsOfErrors } from './statements.js';
-import { describeWaits } from './trail.js';
-import { withWaitingReplicas } from './waiting-replicas.js';
+} from '../common/service-reports.ts';
+import { podReportsOf } from './pods.ts';
+import { isSymptom, nameOfService, reportOf, unitOf } from './services.ts';
+import { wordsOfErrors } from './statements.ts';
+import { describeWaits } from './trail.ts';
+import { withWaitingReplicas } from './waiting-replicas.ts';
 
 const maxIncidents = 64;
 const maxSymptoms = 8;

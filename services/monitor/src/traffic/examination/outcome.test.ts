@@ -1,9 +1,9 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../../../test/support/findings.js';
-import { verdictsIn } from '../../core/incidents/outcome.js';
-import type { Verdict } from '../../core/incidents/problem.js';
-import { healthyReport, serviceReportsKind } from '../common/service-reports.js';
+import { findingOf } from '../../../../../test/support/findings.ts';
+import { verdictsIn } from '../../core/incidents/outcome.ts';
+import type { Verdict } from '../../core/incidents/problem.ts';
+import { healthyReport, serviceReportsKind } from '../common/service-reports.ts';
 
 /** Returns the verdict on a vanished hang of the machine `db`, whose client runs on the machine `app`. */
 function verdictOn(hang: Finding, clientState: string, reports: readonly unknown[] = []): Verdict {

@@ -1,9 +1,9 @@
 /** Decides what has become of a finding about a service that kept a client waiting. */
 import { factsOf, type Finding } from '@starling/contract';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import type { Verdict } from '../../core/incidents/problem.js';
-import type { FinderView } from '../../records/finder-view.js';
-import { serviceReportsKind } from '../common/service-reports.js';
+import type { Verdict } from '../../core/incidents/problem.ts';
+import type { FinderView } from '../../records/finder-view.ts';
+import { serviceReportsKind } from '../common/service-reports.ts';
 
 /**
  * A hang without a failed check is resolved only when its client is no longer stuck. If the client's node is gone, or has

@@ -3,7 +3,7 @@ import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { Unknown } from '@starling/telemetry/machine/files';
 import type { OpenFile } from '@starling/telemetry/machine/host';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { describeClosedFile, type Excerpts, type Log, textBetween } from './log-source.js';
+import { describeClosedFile, type Excerpts, type Log, textBetween } from './log-source.ts';
 
 const maxFiles = 8;
 /** The kubelet rotates a log at 10 MiB by default. */

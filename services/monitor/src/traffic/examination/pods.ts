@@ -3,19 +3,19 @@
  * gets its last error, and a running workload with new errors is suspected if nothing below it has new errors too.
  */
 import { type Finding, formatCount, printable, startMsOf } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
-import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
+import { reportedClusters } from '../../records/kubernetes/reported-clusters.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { type PodReport, podReportsKind, reportLimits } from '../common/service-reports.js';
-import { LogJudge, reportedLines } from './log-judge.js';
-import { logFilesByWorkload, obstacleToPodLogs, PodLog } from './pod-logs.js';
-import { isSymptom, maxSubjects } from './services.js';
-import { wordsOfErrors } from './statements.js';
+import { type PodReport, podReportsKind, reportLimits } from '../common/service-reports.ts';
+import { LogJudge, reportedLines } from './log-judge.ts';
+import { logFilesByWorkload, obstacleToPodLogs, PodLog } from './pod-logs.ts';
+import { isSymptom, maxSubjects } from './services.ts';
+import { wordsOfErrors } from './statements.ts';
 
 const intervalMs = 15_000;
 const accessIntervalMs = 60_000;

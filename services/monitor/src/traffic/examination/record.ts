@@ -1,9 +1,9 @@
 /** The record in which a node publishes the usual waits at the pods of its machine (PROTOCOL 4.25). */
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { portField } from '../../records/served-ports.js';
+import { portField } from '../../records/served-ports.ts';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
-import type { Load } from './usual-waits.js';
+import type { Load } from './usual-waits.ts';
 
 /** The usual load of one port. */
 export interface PortLoad extends Load {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { Sampler } from './sampler.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { Sampler } from './sampler.ts';
 
 it.each([
   [5_000, true, [0, 1, 2, 3, 4, 5, 6]],

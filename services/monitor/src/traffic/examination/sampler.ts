@@ -8,23 +8,23 @@
  * Each namespace has its own baseline (waits.ts), which outlasts a deployment and a restart (saved-waits.ts).
  */
 import { groupBy } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
+import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { readOwnInodes, type TcpSocket } from '@starling/telemetry/machine/connections';
 import { type Result, unknown } from '@starling/telemetry/machine/files';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { hasSeparateNetwork } from '@starling/telemetry/machine/network-namespaces';
 import { usersOf } from '@starling/telemetry/machine/processes';
 import { isContainerUnit, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
-import { reportLimits, type UnixClients } from '../common/service-reports.js';
-import { LostConnections } from './lost-connections.js';
-import { Baselines } from './saved-waits.js';
-import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';
-import { type Connection, countSockets, type Listeners, maxConnections, readConnections } from './sockets.js';
-import { UnixWaits } from './unix-waits.js';
-import { minSamples } from './usual-waits.js';
-import { type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
+import { reportLimits, type UnixClients } from '../common/service-reports.ts';
+import { LostConnections } from './lost-connections.ts';
+import { Baselines } from './saved-waits.ts';
+import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.ts';
+import { type Connection, countSockets, type Listeners, maxConnections, readConnections } from './sockets.ts';
+import { UnixWaits } from './unix-waits.ts';
+import { minSamples } from './usual-waits.ts';
+import { type SampleContext, type UnusualWait, WaitJudge } from './waits.ts';
 
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'blindSpots'>;
 

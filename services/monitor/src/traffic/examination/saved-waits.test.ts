@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
-import { maxUsualValues } from '../common/usual-values.js';
+import { maxUsualValues } from '../common/usual-values.ts';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
-import { waitLimits } from './record.js';
-import { Baselines, usualWaitsFile } from './saved-waits.js';
-import { edgeKeyOf } from './usual-waits.js';
-import { workloadWaitsFile } from './workload-waits.js';
+import { waitLimits } from './record.ts';
+import { Baselines, usualWaitsFile } from './saved-waits.ts';
+import { edgeKeyOf } from './usual-waits.ts';
+import { workloadWaitsFile } from './workload-waits.ts';
 
 const end = { unit: 'worker.service', side: 'client', port: 6_379 } as const;
 const load = { waiting: 1, slow: 1, longestMs: 30_000 };

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
+import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.ts';
 import { openMachine } from '@starling/telemetry/machine/machine';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { ServerEnds } from './server-ends.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { ServerEnds } from './server-ends.ts';
 
 const idle = { cancel: () => undefined };
 const withoutDelays: Scheduler = {

@@ -9,8 +9,8 @@ import { groupBy } from '@starling/contract';
 import { isLoopback, parseInSlices, type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
 import { known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { Lasting } from './lasting.js';
-import type { Connection } from './sockets.js';
+import { Lasting } from './lasting.ts';
+import type { Connection } from './sockets.ts';
 
 export interface Tables {
   /** Such as `/proc/4711/net`: one directory for each replica of the service. */

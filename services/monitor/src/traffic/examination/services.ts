@@ -1,12 +1,12 @@
 /** Looks up the unit behind a subject of the graph, the servers that the unit uses, and the report about the unit. */
 import { type Finding, formatSpan, listOf } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
-import { servedPortsKind } from '../../records/served-ports.js';
+import { applicationMapOf } from '../../records/kubernetes/pod-edges.ts';
+import { servedPortsKind } from '../../records/served-ports.ts';
 import {
   type Gap,
   hasUnknownWaits,
@@ -15,7 +15,7 @@ import {
   serviceReportsKind,
   unixPort,
   type Wait,
-} from '../common/service-reports.js';
+} from '../common/service-reports.ts';
 import { isContainerUnit, serviceNameOf, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
 
 type Records = Pick<FinderView, 'record'>;

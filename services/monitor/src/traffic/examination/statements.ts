@@ -1,11 +1,11 @@
 /** Words the culprits of the examination, such as `postgresql on db-1 keeps its clients waiting (up to 33 s)`. */
 import { formatCount, formatSpan, inState, isServiceName, type Statement, timeless } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { ErrorLine } from '../common/service-reports.js';
-import type { Culprit } from './culprits.js';
-import { describeLongest, describeLostServers, nameOfService, reportOf } from './services.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { ErrorLine } from '../common/service-reports.ts';
+import type { Culprit } from './culprits.ts';
+import { describeLongest, describeLostServers, nameOfService, reportOf } from './services.ts';
 
 /** @param areNew false if the lines were not compared with an earlier log */
 export function wordsOfErrors(

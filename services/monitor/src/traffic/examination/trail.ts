@@ -1,11 +1,11 @@
 /** Adds to the leading finding of an incident what each service below its symptom has reported. */
 import { type ExaminedService, type Finding, formatCount, listOf, printable } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { kindOf } from '../../core/findings/finding-kinds.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { servedPortsKind } from '../../records/served-ports.js';
+import { servedPortsKind } from '../../records/served-ports.ts';
 import {
   areUnusual,
   hasSignOfFault,
@@ -14,9 +14,9 @@ import {
   serviceReportsKind,
   unixPort,
   type Wait,
-} from '../common/service-reports.js';
-import { withLogOrigin } from './log-origin.js';
-import { describeErrors } from './log-report.js';
+} from '../common/service-reports.ts';
+import { withLogOrigin } from './log-origin.ts';
+import { describeErrors } from './log-report.ts';
 import {
   calledServers,
   describeLongest,
@@ -30,7 +30,7 @@ import {
   reportOf,
   unitOf,
   unseenPortOf,
-} from './services.js';
+} from './services.ts';
 
 const maxServices = 24;
 const maxIncidents = 64;

@@ -1,9 +1,9 @@
 /** Makes the report on one service from what the examiner has read about the service. All functions are pure. */
-import { areUnusual, type Gap, type ServiceReport, type Wait } from '../common/service-reports.js';
-import type { LogReport } from './log-report.js';
-import type { Sight } from './sampler.js';
-import type { Connection } from './sockets.js';
-import type { UnusualWait } from './waits.js';
+import { areUnusual, type Gap, type ServiceReport, type Wait } from '../common/service-reports.ts';
+import type { LogReport } from './log-report.ts';
+import type { Sight } from './sampler.ts';
+import type { Connection } from './sockets.ts';
+import type { UnusualWait } from './waits.ts';
 
 /** The first samples of an examination take this long. */
 const firstLookMs = 30_000;

@@ -6,11 +6,11 @@
 import type { Scheduler } from '@starling/runtime';
 import type { Result } from '@starling/telemetry/machine/files';
 import type { UnixListener } from '@starling/telemetry/machine/unix-sockets';
-import { type UnixClients, unixPort } from '../common/service-reports.js';
-import { Lasting } from './lasting.js';
-import type { Connection } from './sockets.js';
-import type { UsualWaits } from './usual-waits.js';
-import { type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
+import { type UnixClients, unixPort } from '../common/service-reports.ts';
+import { Lasting } from './lasting.ts';
+import type { Connection } from './sockets.ts';
+import type { UsualWaits } from './usual-waits.ts';
+import { type SampleContext, type UnusualWait, WaitJudge } from './waits.ts';
 
 /** Fewer connections at a socket of an unknown service may be the session of a person. */
 const minUnknownConnections = 3;

@@ -1,5 +1,5 @@
 /** The baseline of waits: the samples of each edge in the last two hours, without the waits of faults (platform/learning.ts). */
-import type { Connection } from './sockets.js';
+import type { Connection } from './sockets.ts';
 
 /** One unit's end of the connections to one port. */
 export type EdgeEnd = Pick<Connection, 'unit' | 'side' | 'port'>;

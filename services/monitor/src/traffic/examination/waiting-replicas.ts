@@ -1,9 +1,9 @@
 /** Words the replicas that keep their clients waiting together as one lead, so that no single replica seems to be at fault. */
 import { groupBy, type Lead, listOf, printable } from '@starling/contract';
-import type { Graph } from '../../core/causes/graph.js';
-import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/findings/finder.js';
-import { describeLongest, edgesOf, holdAt, nameOfService, reportOf } from './services.js';
+import type { Graph } from '../../core/causes/graph.ts';
+import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { describeLongest, edgesOf, holdAt, nameOfService, reportOf } from './services.ts';
 
 /**
  * Replicas are the servers of one client that keep their clients waiting, and that wait for nobody themselves.

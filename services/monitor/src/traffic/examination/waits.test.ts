@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { type Connection, parseConnections, readConnections } from './sockets.js';
-import { WaitJudge } from './waits.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { type Connection, parseConnections, readConnections } from './sockets.ts';
+import { WaitJudge } from './waits.ts';
 
 const line = (info: string, ends = '10.0.0.2:41000 10.0.0.4:5432'): string =>
   `ESTAB 0 0 ${ends} ino:7 sk:1 cgroup:/system.slice/app.service <->\n\t cubic rtt:0.3/0.1 ${info}\n`;

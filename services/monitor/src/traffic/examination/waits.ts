@@ -3,9 +3,9 @@
  * is compared with its own samples of the last two hours (usual-waits.ts).
  */
 import { groupBy } from '@starling/contract';
-import type { Wait } from '../common/service-reports.js';
-import type { Connection } from './sockets.js';
-import { type EdgeEnd, edgeKeyOf, type Load, type Reading, UsualWaits } from './usual-waits.js';
+import type { Wait } from '../common/service-reports.ts';
+import type { Connection } from './sockets.ts';
+import { type EdgeEnd, edgeKeyOf, type Load, type Reading, UsualWaits } from './usual-waits.ts';
 
 export type UnusualWait = EdgeEnd & Wait;
 

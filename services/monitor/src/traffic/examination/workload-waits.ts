@@ -1,14 +1,14 @@
 /** Lets the usual waits of a workload follow its pods, so that a hang is explained also just after a pod has moved. */
 import { dayMs } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { openUsualValues, type UsualValue } from '../common/usual-values.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { openUsualValues, type UsualValue } from '../common/usual-values.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { workloadUnitOf } from '@starling/telemetry/machine/unit-names';
-import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { type PortLoad, usualWaitsKind, waitLimits, type WorkloadWaits } from './record.js';
-import type { Baselines, InheritedEdgesOf } from './saved-waits.js';
-import type { UsualEdge } from './usual-waits.js';
+import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
+import { type PortLoad, usualWaitsKind, waitLimits, type WorkloadWaits } from './record.ts';
+import type { Baselines, InheritedEdgesOf } from './saved-waits.ts';
+import type { UsualEdge } from './usual-waits.ts';
 
 const publishIntervalMs = 60_000;
 

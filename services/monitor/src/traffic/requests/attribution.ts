@@ -1,13 +1,13 @@
 /** Decides which sites a counter of a router stands for, and under which name people hear of its requests. */
 import { declarerOf, groupBy, hostName, listOf } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import { withoutAddresses } from '../../platform/foreign-text.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import type { ServiceCheck } from '../../core/policy/check-definition.ts';
+import { withoutAddresses } from '../../platform/foreign-text.ts';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
-import { counterTagOf } from '../../records/entrances/counter-tags.js';
-import { isHostName } from '../../records/entrances/declaration.js';
+import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.ts';
+import { counterTagOf } from '../../records/entrances/counter-tags.ts';
+import { isHostName } from '../../records/entrances/declaration.ts';
 import {
   type Entrance,
   type EntranceList,
@@ -15,13 +15,13 @@ import {
   hostScope,
   isFailing,
   maxEntranceNameBytes,
-} from '../../records/entrances/record.js';
-import { hostingNodeOf } from '../checks/findings.js';
-import { innerNameOf } from '../entrances/inner-probes.js';
-import { siteOfEntrance } from '../entrances/names.js';
-import { findClosedSites, findUnprovenSites } from './closed-sites.js';
-import type { CounterLabel } from './counts.js';
-import type { Router } from './router.js';
+} from '../../records/entrances/record.ts';
+import { hostingNodeOf } from '../checks/findings.ts';
+import { innerNameOf } from '../entrances/inner-probes.ts';
+import { siteOfEntrance } from '../entrances/names.ts';
+import { findClosedSites, findUnprovenSites } from './closed-sites.ts';
+import type { CounterLabel } from './counts.ts';
+import type { Router } from './router.ts';
 
 export interface Attribution {
   readonly name: string;

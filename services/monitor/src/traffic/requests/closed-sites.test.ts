@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Entrance, UnwatchedReason } from '../../records/entrances/record.js';
-import { findClosedSites } from './closed-sites.js';
+import type { Entrance, UnwatchedReason } from '../../records/entrances/record.ts';
+import { findClosedSites } from './closed-sites.ts';
 
 const listing = (...states: Entrance['state'][]) => ({
   entrances: states.map((state) => ({ name: 'shop', state }) as Entrance),

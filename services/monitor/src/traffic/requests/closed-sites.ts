@@ -3,7 +3,7 @@
  * which are no fault. The probe decides when the closing has become an outage, as after an overrun maintenance.
  */
 import { groupBy } from '@starling/contract';
-import type { Entrance, EntranceList } from '../../records/entrances/record.js';
+import type { Entrance, EntranceList } from '../../records/entrances/record.ts';
 
 const closedStates: readonly Entrance['state'][] = ['maintenance', 'removed'];
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { CounterJudge } from './counter-judge.js';
-import { type Counts, noCounts, stepMs } from './counts.js';
+import { CounterJudge } from './counter-judge.ts';
+import { type Counts, noCounts, stepMs } from './counts.ts';
 
 /** A site with 90 requests in each step, of which one in five steps fails. */
 function learnedSite(usual: Partial<Counts> = {}, criticalShare = 0.5) {

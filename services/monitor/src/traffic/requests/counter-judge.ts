@@ -1,7 +1,7 @@
 /** Applies the rule to the counts of one counter, and remembers what is usual for that counter (platform/learning.ts). */
-import { acceptedAfterMs, provisionalMs } from '../../platform/learning.js';
-import { type Alarm, type CountedRequests, type Sign, signs, sumOf } from '../../records/request-counts.js';
-import { addCounts, badAnswersOf, type Counts, noCounts, stepMs } from './counts.js';
+import { acceptedAfterMs, provisionalMs } from '../../platform/learning.ts';
+import { type Alarm, type CountedRequests, type Sign, signs, sumOf } from '../../records/request-counts.ts';
+import { addCounts, badAnswersOf, type Counts, noCounts, stepMs } from './counts.ts';
 import {
   type EvidenceState,
   type EvidenceStep,
@@ -12,11 +12,11 @@ import {
   withLearned,
   withoutRun,
   withStep,
-} from './evidence.js';
-import { probesOfSite } from './own-failures.js';
-import { endShownMs, type RejectionMemory, RejectionWatch } from './rejection-watch.js';
-import { SteadyRate } from './steady-rate.js';
-import { SuccessWatch } from './successes.js';
+} from './evidence.ts';
+import { probesOfSite } from './own-failures.ts';
+import { endShownMs, type RejectionMemory, RejectionWatch } from './rejection-watch.ts';
+import { SteadyRate } from './steady-rate.ts';
+import { SuccessWatch } from './successes.ts';
 
 /** What a node keeps across a restart. Times are Unix times. */
 export interface JudgeMemory extends Readonly<Record<Sign, EvidenceState>> {

@@ -1,7 +1,7 @@
 /** What the readers of metrics and of logs hand to the rule. */
 import type { GapReasonName } from '@starling/contract';
 
-export { stepMs } from '../../records/request-counts.js';
+export { stepMs } from '../../records/request-counts.ts';
 
 /** An answer is slow from this duration on, or from the first bucket of a histogram that is at least this long. */
 export const slowFromMs = 1_000;

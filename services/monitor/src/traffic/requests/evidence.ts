@@ -3,7 +3,7 @@
  * have become ten times as likely as usual. Each step adds at most a fifth of the limit, so an alarm needs nine bad answers
  * in at least five steps, and no restart of 70 s can raise one.
  */
-import { stepMs } from './counts.js';
+import { stepMs } from './counts.ts';
 
 export interface Tally {
   readonly requests: number;

@@ -3,12 +3,12 @@
  * for a site. A rise sends no message until the feature `changes` has found a fresh change on the site's path.
  */
 import { formatCount, formatMs, formatRoundSpan, groupBy, inState, timeless } from '@starling/contract';
-import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { quietIf } from '../../core/findings/quiet.js';
+import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
+import { quietIf } from '../../core/findings/quiet.ts';
 import { derived } from '@starling/telemetry/records/derived';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import { isFailing } from '../../records/entrances/record.js';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import { isFailing } from '../../records/entrances/record.ts';
 import {
   type Alarm,
   countersBySite,
@@ -22,8 +22,8 @@ import {
   signs,
   stepMs,
   sumOf,
-} from '../../records/request-counts.js';
-import { controllerPathOf } from '../entrances/entrance-findings.js';
+} from '../../records/request-counts.ts';
+import { controllerPathOf } from '../entrances/entrance-findings.ts';
 
 /** A counter with its alarm or its open rise. A counter that has both appears twice. */
 type Raised = PlacedCounter & { readonly raised: Alarm | Rise };

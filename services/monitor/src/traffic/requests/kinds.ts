@@ -1,5 +1,5 @@
-import type { FindingKinds } from '../../core/findings/finding-kind.js';
-import { endOfRequests } from './outcome.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.ts';
+import { endOfRequests } from './outcome.ts';
 
 /** The counts of real requests need two minutes longer than a probe to show a recovery. */
 const recoveryMs = 240_000;

@@ -2,7 +2,7 @@
  * A server that buffers its log writes the lines of several minutes at once. The rule needs bad answers in five steps, so
  * each line must count in the step in which its request has ended.
  */
-import { stepMs } from './counts.js';
+import { stepMs } from './counts.ts';
 
 /** Older lines all count in the first step. */
 const maxSteps = 120;

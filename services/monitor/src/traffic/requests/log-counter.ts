@@ -1,10 +1,10 @@
 /** Counts the lines of one access log. The addresses of clients stay in this file's memory, for at most some minutes. */
 import { isIP } from 'node:net';
-import { isPrivateAddress } from '../../platform/probes/address-guard.js';
-import { copyOf, type Counter, type Counts, noCounts, slowFromMs } from './counts.js';
-import { LineReader } from './log-format.js';
-import { Scanners } from './scanners.js';
-import { SiteIndex, type SiteNames } from './site-names.js';
+import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
+import { copyOf, type Counter, type Counts, noCounts, slowFromMs } from './counts.ts';
+import { LineReader } from './log-format.ts';
+import { Scanners } from './scanners.ts';
+import { SiteIndex, type SiteNames } from './site-names.ts';
 
 interface Client {
   badCount: number;

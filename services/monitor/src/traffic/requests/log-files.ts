@@ -3,14 +3,14 @@
  * empty is not written, as after a rotation without a reopening, and is a gap instead of a count of zero.
  */
 import { basename } from 'node:path/posix';
-import { withoutAddresses } from '../../platform/foreign-text.js';
+import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import type { OpenFile } from '@starling/telemetry/machine/host';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.js';
-import { splitIntoSteps } from './late-lines.js';
-import { LogCounter } from './log-counter.js';
-import type { SiteNames } from './site-names.js';
+import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.ts';
+import { splitIntoSteps } from './late-lines.ts';
+import { LogCounter } from './log-counter.ts';
+import type { SiteNames } from './site-names.ts';
 
 export interface DeclaredLog {
   readonly path: string;

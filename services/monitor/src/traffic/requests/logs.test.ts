@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { ConfigurationFiles } from '../entrances/servers/configuration.js';
-import type { Counter } from './counts.js';
-import { LogCounter } from './log-counter.js';
-import { maxLogBytes } from './log-files.js';
-import { commonFormat, fromApacheFormat } from './log-format.js';
-import { planOfApache, planOfNginx } from './server-logs.js';
-import { openSource } from './sources.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { ConfigurationFiles } from '../entrances/servers/configuration.ts';
+import type { Counter } from './counts.ts';
+import { LogCounter } from './log-counter.ts';
+import { maxLogBytes } from './log-files.ts';
+import { commonFormat, fromApacheFormat } from './log-format.ts';
+import { planOfApache, planOfNginx } from './server-logs.ts';
+import { openSource } from './sources.ts';
 
 const path = '/var/log/nginx/access.log';
 const lineOf = (status: number, client = '198.51.100.7', agent = 'Mozilla/5.0'): string =>

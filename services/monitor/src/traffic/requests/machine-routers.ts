@@ -6,11 +6,11 @@ import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machin
 import { hasSeparateNetwork } from '@starling/telemetry/machine/network-namespaces';
 import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { Workload } from '@starling/telemetry/machine/workloads';
-import { ConfigurationFiles } from '../entrances/servers/configuration.js';
-import type { Router, RouterFinder, SearchGap } from './router.js';
-import { optionsOf, planOfCaddy, planOfHaproxy, planOfTraefik } from './router-metrics.js';
-import { planOfApache, planOfNginx } from './server-logs.js';
-import type { PagePlan, SourcePlan } from './sources.js';
+import { ConfigurationFiles } from '../entrances/servers/configuration.ts';
+import type { Router, RouterFinder, SearchGap } from './router.ts';
+import { optionsOf, planOfCaddy, planOfHaproxy, planOfTraefik } from './router-metrics.ts';
+import { planOfApache, planOfNginx } from './server-logs.ts';
+import type { PagePlan, SourcePlan } from './sources.ts';
 
 interface RouterKind {
   readonly hasMetrics: boolean;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { CounterJudge } from './counter-judge.js';
-import { type Counter, noCounts, stepMs } from './counts.js';
-import { maxPageBytes, MetricsPage, type PageOptions } from './metrics-page.js';
+import { CounterJudge } from './counter-judge.ts';
+import { type Counter, noCounts, stepMs } from './counts.ts';
+import { maxPageBytes, MetricsPage, type PageOptions } from './metrics-page.ts';
 
 /** The files are parts of the pages of real routers. */
 const recorded = (name: string): string =>

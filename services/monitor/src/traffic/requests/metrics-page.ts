@@ -3,8 +3,8 @@
  * needs, so a line is skipped by its name or by its last label. The labels of a series are parsed only once.
  */
 import { groupBy } from '@starling/contract';
-import { sumOf } from '../../records/request-counts.js';
-import { copyOf, type Counter, type CounterLabel, type Counts, noCounts, slowFromMs } from './counts.js';
+import { sumOf } from '../../records/request-counts.ts';
+import { copyOf, type Counter, type CounterLabel, type Counts, noCounts, slowFromMs } from './counts.ts';
 import {
   type Counted,
   type Labels,
@@ -13,8 +13,8 @@ import {
   type Outcome,
   type Role,
   withWholeClusterName,
-} from './metric-formats.js';
-import { SiteIndex, type SiteNames } from './site-names.js';
+} from './metric-formats.ts';
+import { SiteIndex, type SiteNames } from './site-names.ts';
 
 export interface PageOptions {
   /** The declared sites, for a router that labels its series with the header `Host`. */

@@ -1,7 +1,7 @@
 /** The setting with which the owner names a log or a page of metrics that the node does not find by itself. */
 import { isIP } from 'node:net';
-import { commonFormat } from './log-format.js';
-import type { SourcePlan } from './sources.js';
+import { commonFormat } from './log-format.ts';
+import type { SourcePlan } from './sources.ts';
 
 export interface NamedSource {
   readonly name: string;

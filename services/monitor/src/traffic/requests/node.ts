@@ -16,46 +16,46 @@
  */
 import { factsOf } from '@starling/contract';
 import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starling/runtime';
-import { hostScope } from '../../records/entrances/record.js';
+import { hostScope } from '../../records/entrances/record.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import { subjectId } from '../../core/causes/subject.js';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
-import { checkSettings } from '../../core/policy/check-settings.js';
+import { subjectId } from '../../core/causes/subject.ts';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
+import { checkSettings } from '../../core/policy/check-settings.ts';
 import type { State } from '@starling/telemetry/feature/state';
-import { logSettings } from '../../platform/foreign-text/settings.js';
-import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
+import { logSettings } from '../../platform/foreign-text/settings.ts';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
 import {
   consumerSettings,
   expectationSettings,
   publishesNames,
   watchedParts,
 } from '@starling/telemetry/machine/settings';
-import { probeSettings } from '../../platform/probes/settings.js';
+import { probeSettings } from '../../platform/probes/settings.ts';
 import {
   type PlacedCounter,
   placedCounters,
   type RequestCounts,
   requestCountsKind,
-} from '../../records/request-counts.js';
-import { entranceSettings } from '../checks/node.js';
-import type { SuccessesOf } from '../entrances/dead-ends.js';
-import { KnownSites } from './attribution.js';
-import { stepMs } from './counts.js';
-import { requestFindings, requestGraph } from './findings.js';
-import { isOwnAddress, MachineRouters } from './machine-routers.js';
-import { type NamedSource, readNamedSources } from './named-sources.js';
-import { maxCounters, OwnCounters } from './own-counters.js';
-import { PodRouters } from './pod-routers.js';
-import { withServedVisitors } from './refused-probes.js';
-import type { Router, RouterFinder } from './router.js';
-import { RouterReaders } from './router-readers.js';
-import { requestsFile, type SavedCounter } from './saved-counters.js';
-import { addRequestMetrics, RequestSeries } from './series.js';
-import type { SourcePlan } from './sources.js';
-import { describeSitesBesideClosed, UncountedSites } from './uncounted-sites.js';
-import { openUsualShares, type UsualOf } from './usual-shares.js';
+} from '../../records/request-counts.ts';
+import { entranceSettings } from '../checks/node.ts';
+import type { SuccessesOf } from '../entrances/dead-ends.ts';
+import { KnownSites } from './attribution.ts';
+import { stepMs } from './counts.ts';
+import { requestFindings, requestGraph } from './findings.ts';
+import { isOwnAddress, MachineRouters } from './machine-routers.ts';
+import { type NamedSource, readNamedSources } from './named-sources.ts';
+import { maxCounters, OwnCounters } from './own-counters.ts';
+import { PodRouters } from './pod-routers.ts';
+import { withServedVisitors } from './refused-probes.ts';
+import type { Router, RouterFinder } from './router.ts';
+import { RouterReaders } from './router-readers.ts';
+import { requestsFile, type SavedCounter } from './saved-counters.ts';
+import { addRequestMetrics, RequestSeries } from './series.ts';
+import type { SourcePlan } from './sources.ts';
+import { describeSitesBesideClosed, UncountedSites } from './uncounted-sites.ts';
+import { openUsualShares, type UsualOf } from './usual-shares.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

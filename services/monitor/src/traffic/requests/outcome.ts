@@ -1,9 +1,9 @@
 /** Decides what has become of a finding about the real requests of a site. Only good counts resolve such a finding. */
 import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/contract';
-import type { FinderView } from '../../records/finder-view.js';
-import { type CountedRequests, placedCounters } from '../../records/request-counts.js';
-import type { WithdrawalReason } from '../../core/rules/withdrawals.js';
-import type { Verdict } from '../../core/incidents/problem.js';
+import type { FinderView } from '../../records/finder-view.ts';
+import { type CountedRequests, placedCounters } from '../../records/request-counts.ts';
+import type { WithdrawalReason } from '../../core/rules/withdrawals.ts';
+import type { Verdict } from '../../core/incidents/problem.ts';
 
 /** A node that has just started may not have published its counts again. */
 const startSeconds = 120;

@@ -5,17 +5,17 @@ import {
   maxListedCounters,
   type PlacedCounter,
   type RequestCounts,
-} from '../../records/request-counts.js';
-import type { Successes } from '../entrances/dead-ends.js';
-import type { Attribution, KnownSites } from './attribution.js';
-import { CounterJudge } from './counter-judge.js';
-import { addCounts, type Counter, noCounts, stepMs } from './counts.js';
-import { OwnFailures } from './own-failures.js';
-import type { Router } from './router.js';
-import type { SavedCounter } from './saved-counters.js';
-import { nextServedSpan, type ServedSpan } from './served-span.js';
-import { combineSuccesses } from './successes.js';
-import type { UsualOf } from './usual-shares.js';
+} from '../../records/request-counts.ts';
+import type { Successes } from '../entrances/dead-ends.ts';
+import type { Attribution, KnownSites } from './attribution.ts';
+import { CounterJudge } from './counter-judge.ts';
+import { addCounts, type Counter, noCounts, stepMs } from './counts.ts';
+import { OwnFailures } from './own-failures.ts';
+import type { Router } from './router.ts';
+import type { SavedCounter } from './saved-counters.ts';
+import { nextServedSpan, type ServedSpan } from './served-span.ts';
+import { combineSuccesses } from './successes.ts';
+import type { UsualOf } from './usual-shares.ts';
 
 export interface OwnCounter extends Attribution, ServedSpan {
   readonly unit: string;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { KnownSites } from './attribution.js';
-import { type Counter, noCounts, stepMs } from './counts.js';
-import { OwnCounters } from './own-counters.js';
-import type { Router } from './router.js';
+import type { KnownSites } from './attribution.ts';
+import { type Counter, noCounts, stepMs } from './counts.ts';
+import { OwnCounters } from './own-counters.ts';
+import type { Router } from './router.ts';
 
 it.each([
   ['fails', { name: 'blog', sites: ['blog'] }],

@@ -3,10 +3,10 @@
  * to a site that a probe already reports, that is closed, or that the owner has left out. So these sites excuse twice as many
  * errors as they have had requests in their busiest step, and only further errors can open an alarm.
  */
-import { sumOf } from '../../records/request-counts.js';
-import type { KnownSites } from './attribution.js';
-import { type Counter, stepMs } from './counts.js';
-import type { Router } from './router.js';
+import { sumOf } from '../../records/request-counts.ts';
+import type { KnownSites } from './attribution.ts';
+import { type Counter, stepMs } from './counts.ts';
+import type { Router } from './router.ts';
 
 interface Backend {
   /** Null for a backend that is left out. */

@@ -1,13 +1,13 @@
 /** Finds the pods of the cluster's ingress controllers that run on this machine, and the port of their metrics. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Cluster } from '../../platform/kubernetes/cluster.js';
+import type { Cluster } from '../../platform/kubernetes/cluster.ts';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { entrancesKind } from '../../records/entrances/record.js';
-import type { Router, RouterFinder, SearchGap } from './router.js';
-import type { SourcePlan } from './sources.js';
+import { entrancesKind } from '../../records/entrances/record.ts';
+import type { Router, RouterFinder, SearchGap } from './router.ts';
+import type { SourcePlan } from './sources.ts';
 
 /** The names that the charts of the controllers give to the port of their metrics. */
 const portNames: readonly string[] = ['metrics', 'http-metrics', 'prometheus', 'http-envoy-prom'];

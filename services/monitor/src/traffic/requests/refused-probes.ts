@@ -1,12 +1,12 @@
 /** Lets real requests outrank a probe: while visitors get good answers as before, a refused probe pages nobody. */
 import { factsOf, type Finding } from '@starling/contract';
-import type { FinderView } from '../../core/findings/finder.js';
-import { withQuietIf } from '../../core/findings/quiet.js';
-import { isFailure } from '../../platform/probes/outcomes.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import { countersBySite, type PlacedCounter } from '../../records/request-counts.js';
-import { type Vote, votesKind } from '../checks/record.js';
-import { checkOfEntrance } from '../entrances/entrance-checks.js';
+import type { FinderView } from '../../core/findings/finder.ts';
+import { withQuietIf } from '../../core/findings/quiet.ts';
+import { isFailure } from '../../platform/probes/outcomes.ts';
+import { agreedEntrances } from '../../records/entrances/agreed.ts';
+import { countersBySite, type PlacedCounter } from '../../records/request-counts.ts';
+import { type Vote, votesKind } from '../checks/record.ts';
+import { checkOfEntrance } from '../entrances/entrance-checks.ts';
 
 /** A router publishes its counts in each step while the probe of one of its sites fails. */
 const maxAgeMs = 100_000;

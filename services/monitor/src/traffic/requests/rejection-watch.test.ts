@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { requestCountsKind } from '../../records/request-counts.js';
-import { CounterJudge } from './counter-judge.js';
-import { type Counts, noCounts, stepMs } from './counts.js';
+import { requestCountsKind } from '../../records/request-counts.ts';
+import { CounterJudge } from './counter-judge.ts';
+import { type Counts, noCounts, stepMs } from './counts.ts';
 
 function startJudge(usual: Partial<Counts> = {}) {
   const judge = new CounterJudge();

@@ -9,8 +9,8 @@ import {
   type RiseShares,
   type RiseSign,
   riseSigns,
-} from '../../records/request-counts.js';
-import type { Counts } from './counts.js';
+} from '../../records/request-counts.ts';
+import type { Counts } from './counts.ts';
 import {
   type EvidenceState,
   type EvidenceStep,
@@ -19,8 +19,8 @@ import {
   withLearned,
   withoutRun,
   withStep,
-} from './evidence.js';
-import { maxRejections } from './scanners.js';
+} from './evidence.ts';
+import { maxRejections } from './scanners.ts';
 
 /** What a node keeps across a restart. */
 export interface RejectionMemory extends Readonly<Record<RiseSign, EvidenceState>> {

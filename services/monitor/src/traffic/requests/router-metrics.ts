@@ -1,8 +1,8 @@
 /** Finds where Traefik, Caddy and HAProxy offer their metrics, from their command lines and configurations. */
 import { posix } from 'node:path';
-import { parseCaddy, readCaddy } from '../entrances/servers/caddy.js';
-import { type ConfigurationFiles, flatten, splitAddress, unquote } from '../entrances/servers/configuration.js';
-import type { PagePlan, SourcePlan } from './sources.js';
+import { parseCaddy, readCaddy } from '../entrances/servers/caddy.ts';
+import { type ConfigurationFiles, flatten, splitAddress, unquote } from '../entrances/servers/configuration.ts';
+import type { PagePlan, SourcePlan } from './sources.ts';
 
 /** The address of the plan is the text of the configuration. The caller must replace it by an address of the router. */
 function pageAt(listen: string, path: string): PagePlan | undefined {

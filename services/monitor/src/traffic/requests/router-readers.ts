@@ -7,12 +7,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { gapReasonOf, groupBy } from '@starling/contract';
 import { withDeadline } from '@starling/runtime';
 import { noteBlindSpot, notePartialRead, noteRead } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.js';
-import type { RouterCounts } from './own-counters.js';
-import type { Router } from './router.js';
-import { openSource, type SourcePlan } from './sources.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.ts';
+import type { RouterCounts } from './own-counters.ts';
+import type { Router } from './router.ts';
+import { openSource, type SourcePlan } from './sources.ts';
 
 type Context = FeatureContext & Needs<'probes'>;
 

@@ -1,5 +1,5 @@
 import type { GapReasonName } from '@starling/contract';
-import type { SourcePlan } from './sources.js';
+import type { SourcePlan } from './sources.ts';
 
 /** A running router of this machine. */
 export interface Router {

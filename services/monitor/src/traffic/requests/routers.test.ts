@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { ingressRouteOf } from '../../watchers/routes.js';
-import { finderViewOf } from '../../core/findings/finder.js';
+import { ingressRouteOf } from '../../watchers/routes.ts';
+import { finderViewOf } from '../../core/findings/finder.ts';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
-import { httpRoute, ingress, metadataOf, service, sitesOf } from '../entrances/cluster.fixture.js';
-import { KnownSites } from './attribution.js';
-import { type CounterLabel, noCounts, stepMs } from './counts.js';
-import { MachineRouters } from './machine-routers.js';
-import { readNamedSources } from './named-sources.js';
-import { OwnCounters } from './own-counters.js';
-import { areMostlyUsual } from './refused-probes.js';
-import type { Router } from './router.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { type Entrance, entrancesKind } from '../../records/entrances/record.ts';
+import { httpRoute, ingress, metadataOf, service, sitesOf } from '../entrances/cluster.fixture.ts';
+import { KnownSites } from './attribution.ts';
+import { type CounterLabel, noCounts, stepMs } from './counts.ts';
+import { MachineRouters } from './machine-routers.ts';
+import { readNamedSources } from './named-sources.ts';
+import { OwnCounters } from './own-counters.ts';
+import { areMostlyUsual } from './refused-probes.ts';
+import type { Router } from './router.ts';
 
 describe('the source of a router', () => {
   /** @param container what the engine says, if the router runs in a container */

@@ -1,8 +1,8 @@
 /** The file in which a node keeps what is usual for each counter of its routers, and its open alarms. */
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { Attribution } from './attribution.js';
-import type { JudgeMemory } from './counter-judge.js';
-import type { ServedSpan } from './served-span.js';
+import type { Attribution } from './attribution.ts';
+import type { JudgeMemory } from './counter-judge.ts';
+import type { ServedSpan } from './served-span.ts';
 
 export interface SavedCounter extends Attribution, ServedSpan {
   readonly key: string;

@@ -1,5 +1,5 @@
 /** Finds the clients in an access log that get one rejection after another, so that their requests hide no fault. */
-import { copyOf } from './counts.js';
+import { copyOf } from './counts.ts';
 
 /** Ten rejections excuse one failure, so this many rejections excuse the two failures with which a stranger counts. */
 export const maxRejections = 20;

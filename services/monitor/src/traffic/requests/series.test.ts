@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { CounterJudge } from './counter-judge.js';
-import { noCounts, stepMs } from './counts.js';
-import type { OwnCounter } from './own-counters.js';
-import { RequestSeries } from './series.js';
+import { CounterJudge } from './counter-judge.ts';
+import { noCounts, stepMs } from './counts.ts';
+import type { OwnCounter } from './own-counters.ts';
+import { RequestSeries } from './series.ts';
 
 /** Returns the counter after a step with so many requests. */
 function counted(judge: CounterJudge, name: string, requests: number): OwnCounter {

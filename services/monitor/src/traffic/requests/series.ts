@@ -2,10 +2,10 @@
 import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
-import { sumOf } from '../../records/request-counts.js';
-import type { CounterJudge } from './counter-judge.js';
-import { badAnswersOf, type Counts, stepMs } from './counts.js';
-import type { OwnCounter } from './own-counters.js';
+import { sumOf } from '../../records/request-counts.ts';
+import type { CounterJudge } from './counter-judge.ts';
+import { badAnswersOf, type Counts, stepMs } from './counts.ts';
+import type { OwnCounter } from './own-counters.ts';
 
 const unknownMs = 3 * 60_000;
 

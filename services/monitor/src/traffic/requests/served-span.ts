@@ -2,8 +2,8 @@
  * Remembers the latest time in which the visitors of a counter got their usual answers. The probe of a site with one broken
  * path never fails, so only this time tells which release worked (checks/counted-harm.ts).
  */
-import type { CountedRequests } from '../../records/request-counts.js';
-import { stepMs } from './counts.js';
+import type { CountedRequests } from '../../records/request-counts.ts';
+import { stepMs } from './counts.ts';
 
 export type ServedSpan = Pick<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>;
 

@@ -1,19 +1,19 @@
 /** Finds the access logs of nginx and Apache in their configurations, with the format and the sites of each log. */
 import { posix } from 'node:path';
 import { groupBy } from '@starling/contract';
-import { parseApache } from '../entrances/servers/apache.js';
+import { parseApache } from '../entrances/servers/apache.ts';
 import {
   argsOf,
   type ConfigurationFiles,
   type Directive,
   flatten,
   splitAddress,
-} from '../entrances/servers/configuration.js';
-import { blocksOf, parseNginx } from '../entrances/servers/nginx.js';
-import type { DeclaredLog } from './log-files.js';
-import { commonFormat, fromApacheFormat } from './log-format.js';
-import type { SiteNames } from './site-names.js';
-import type { SourcePlan } from './sources.js';
+} from '../entrances/servers/configuration.ts';
+import { blocksOf, parseNginx } from '../entrances/servers/nginx.ts';
+import type { DeclaredLog } from './log-files.ts';
+import { commonFormat, fromApacheFormat } from './log-format.ts';
+import type { SiteNames } from './site-names.ts';
+import type { SourcePlan } from './sources.ts';
 
 interface LoggedSite {
   readonly names: SiteNames;

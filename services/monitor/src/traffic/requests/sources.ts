@@ -1,11 +1,11 @@
 /** Reads the counts of one router: from its page of metrics, from its access logs, or from the output of its container. */
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { type Probes, refusedPage } from '../../platform/probes/probes.js';
-import type { CountGap, CountSource } from './counts.js';
-import { LogCounter } from './log-counter.js';
-import { type DeclaredLog, filesSource, flood } from './log-files.js';
-import { commonFormat } from './log-format.js';
-import { MetricsPage, type PageOptions } from './metrics-page.js';
+import { type Probes, refusedPage } from '../../platform/probes/probes.ts';
+import type { CountGap, CountSource } from './counts.ts';
+import { LogCounter } from './log-counter.ts';
+import { type DeclaredLog, filesSource, flood } from './log-files.ts';
+import { commonFormat } from './log-format.ts';
+import { MetricsPage, type PageOptions } from './metrics-page.ts';
 
 export interface PagePlan extends PageOptions {
   readonly type: 'page';

@@ -2,7 +2,7 @@
  * Some bad answers come at a steady rate, whatever the visitors do: a long poll, or a monitor that calls a broken path. Their
  * share grows each night, when the visitors leave, and that is no fault.
  */
-import { stepMs } from './counts.js';
+import { stepMs } from './counts.ts';
 
 const weights = { hour: stepMs / 3_600_000, day: stepMs / 86_400_000 } as const;
 

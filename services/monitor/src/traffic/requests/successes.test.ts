@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { DeadEnds } from '../entrances/dead-ends.js';
-import { noCounts, stepMs } from './counts.js';
-import { combineSuccesses, SuccessWatch } from './successes.js';
+import { DeadEnds } from '../entrances/dead-ends.ts';
+import { noCounts, stepMs } from './counts.ts';
+import { combineSuccesses, SuccessWatch } from './successes.ts';
 
 /** Returns whether the last probe fails. The probe gets a page in the steps of `before`, and then a redirect to HTTPS. */
 function endsInOutage(before: readonly number[], after: readonly number[], hasTls = false): boolean {

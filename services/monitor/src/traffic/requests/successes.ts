@@ -1,6 +1,6 @@
 /** Notices when the successes of a counter end abruptly, which confirms a dead end of a probe (entrances/dead-ends.ts). */
-import type { Successes } from '../entrances/dead-ends.js';
-import { type Counts, stepMs } from './counts.js';
+import type { Successes } from '../entrances/dead-ends.ts';
+import { type Counts, stepMs } from './counts.ts';
 
 /** Successes are steady if each of the last `steps` steps has had some, with this mean. Probes alone stay below the mean. */
 const steady = { steps: 6, mean: 10 } as const;

@@ -1,8 +1,8 @@
 /** Starling's probes pass the router, so a router's metrics must have a counter for each site whose probe gets a page. */
 import { listOf } from '@starling/contract';
-import { maxListedCounters, type PlacedCounter } from '../../records/request-counts.js';
-import type { Attribution, KnownSites } from './attribution.js';
-import type { RouterReading } from './router-readers.js';
+import { maxListedCounters, type PlacedCounter } from '../../records/request-counts.ts';
+import type { Attribution, KnownSites } from './attribution.ts';
+import type { RouterReading } from './router-readers.ts';
 
 /** After this many steps, several probes have passed the router, and the other nodes have published their counters. */
 const minSteps = 6;

@@ -2,11 +2,11 @@
  * Lets the usual answers of a site outlast the machine of its router. Every node of a cluster notes what the routers' nodes
  * publish, stores it, and hands it on. A router that starts on another machine then cannot learn a fault as usual.
  */
-import type { FeatureContext } from '../../core/feature/feature.js';
-import type { Needs } from '../../core/feature/needs.js';
-import { openUsualValues, type UsualValue } from '../common/usual-values.js';
+import type { FeatureContext } from '../../core/feature/feature.ts';
+import type { Needs } from '../../core/feature/needs.ts';
+import { openUsualValues, type UsualValue } from '../common/usual-values.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.js';
+import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.ts';
 
 export type UsualShares = UsualValue<CountedRequests['usual'] & Partial<RiseShares>>;
 

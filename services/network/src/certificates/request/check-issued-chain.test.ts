@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { createTestAuthority, type TestAuthority, type LeafOptions } from '../../../../../test/support/authority.js';
-import { checkIssuedChain, makeSigningRequest } from './request.js';
+import { createTestAuthority, type TestAuthority, type LeafOptions } from '../../../../../test/support/authority.ts';
+import { checkIssuedChain, makeSigningRequest } from './request.ts';
 
 const uri = 'spiffe://starling/leaf/demo.starling-0';
 let root: TestAuthority;

@@ -10,9 +10,9 @@ import {
   urisOf,
   usagesOf,
   type TestAuthority,
-} from '../../../../../test/support/authority.js';
-import { renewAtMs, requestCertificate, type RequestOptions } from './request.js';
-import type { SigningJob } from './submission.js';
+} from '../../../../../test/support/authority.ts';
+import { renewAtMs, requestCertificate, type RequestOptions } from './request.ts';
+import type { SigningJob } from './submission.ts';
 
 let root: TestAuthority;
 beforeAll(async () => {

@@ -13,8 +13,8 @@ import {
   type TrustedRoots,
   usableChainsOf,
 } from '@starling/runtime/certificates';
-import { loadX509 } from '../issuance.js';
-import type { SigningFailure, SigningJob, SigningResult } from './submission.js';
+import { loadX509 } from '../issuance.ts';
+import type { SigningFailure, SigningJob, SigningResult } from './submission.ts';
 
 export interface RequestOptions extends Pick<SigningJob, 'namespace' | 'pod' | 'podUid' | 'issuer'> {
   readonly cluster: string;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { ApiServerError } from '../../kubernetes/api-server-error.js';
+import { ApiServerError } from '../../kubernetes/api-server-error.ts';
 import {
   submitRequest,
   type SigningJob,
   type CertificateRequests,
   type RequestCondition,
   type RequestState,
-} from './submission.js';
+} from './submission.ts';
 
 const ask: SigningJob = {
   pod: 'starling-0',

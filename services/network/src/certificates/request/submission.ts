@@ -3,7 +3,7 @@
  * may have to approve it. The Kubernetes API is injected. A request that ended is never retried under the same name.
  */
 import type { Random, Result } from '@starling/gossip';
-import { ApiServerError } from '../../kubernetes/api-server-error.js';
+import { ApiServerError } from '../../kubernetes/api-server-error.ts';
 
 export interface SigningJob {
   readonly pod: string;

@@ -2,9 +2,9 @@
  * Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20).
  */
 import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
-import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.js';
-import { maxMetricBytes } from './recap.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.ts';
+import { maxMetricBytes } from './recap.ts';
+import type { RecordKind } from '../../records/record-kind.ts';
 
 /**
  * The length and number of the intervals in the month-long and the year-long history. Intervals start at multiples of

@@ -1,11 +1,11 @@
 import { Reader, Writer } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
-import { gaugeNamed, VirtualNode } from '../history.fixture.js';
-import { parseFile, parseHistory } from '../history-store.js';
-import { incrementKind } from '../increment.js';
-import { readValues, type PackedValues, writeValues } from './packed-values.js';
-import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
-import { decodeRecap, encodeRecap, type Recap } from './recap.js';
+import { gaugeNamed, VirtualNode } from '../history.fixture.ts';
+import { parseFile, parseHistory } from '../history-store.ts';
+import { incrementKind } from '../increment.ts';
+import { readValues, type PackedValues, writeValues } from './packed-values.ts';
+import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.ts';
+import { decodeRecap, encodeRecap, type Recap } from './recap.ts';
 
 const roundTrip = (values: PackedValues): PackedValues =>
   readValues(new Reader(writeValues(new Writer(), values).finish()), 400).decode();

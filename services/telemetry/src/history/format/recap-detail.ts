@@ -6,10 +6,10 @@
  * flattened series on a logarithmic scale, and prefer these copies.
  */
 import { limits, Reader, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.js';
-import { type Recap, type RecapSeries, recapSteps } from './recap.js';
-import { firstItemsOf } from '../../records/shrinking.js';
+import type { RecordKind } from '../../records/record-kind.ts';
+import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.ts';
+import { type Recap, type RecapSeries, recapSteps } from './recap.ts';
+import { firstItemsOf } from '../../records/shrinking.ts';
 
 type SeriesValues = Omit<RecapSeries, 'metric'>;
 

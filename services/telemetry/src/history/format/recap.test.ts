@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeRecap, encodeRecap } from './recap.js';
+import { decodeRecap, encodeRecap } from './recap.ts';
 
 it('cuts long texts of incidents and replaces control characters, so that nobody loses the history', () => {
   const incident = { type: 'warning', sinceMs: 1, untilMs: null, id: 'filesystem-full:/a' } as const;

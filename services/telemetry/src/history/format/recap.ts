@@ -13,8 +13,8 @@ import {
   truncateText,
   Writer,
 } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { firstItemsOf } from '../../records/shrinking.js';
+import type { RecordKind } from '../../records/record-kind.ts';
+import { firstItemsOf } from '../../records/shrinking.ts';
 
 /** The two resolutions of the history: the seconds between two values, and the maximum number of values. */
 export const recapSteps = { hour: { seconds: 30, max: 120 }, day: { seconds: 300, max: 288 } } as const;

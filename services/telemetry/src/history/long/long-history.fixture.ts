@@ -1,11 +1,11 @@
 /** Runs a machine's month and year of history in virtual time, with its file in memory. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../../feature/feature.js';
-import { SeriesRecorder } from '../../series/series-recorder.js';
-import { MemoryFile } from '../history.fixture.js';
-import { LongHistory } from './long-history.js';
-import { longKinds, type LongRecap, type LongSpan } from '../format/long-recap.js';
-import { publishingTo } from '../../records/record-publisher.fixture.js';
+import type { Reading } from '../../feature/feature.ts';
+import { SeriesRecorder } from '../../series/series-recorder.ts';
+import { MemoryFile } from '../history.fixture.ts';
+import { LongHistory } from './long-history.ts';
+import { longKinds, type LongRecap, type LongSpan } from '../format/long-recap.ts';
+import { publishingTo } from '../../records/record-publisher.fixture.ts';
 
 export const hourMs = 3_600_000;
 export const dayMs = 24 * hourMs;

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Reading } from '../../feature/feature.js';
-import { gaugeNamed } from '../history.fixture.js';
-import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
-import { type LongHistory, parseLongHistory } from './long-history.js';
-import { fitLongRecap, type LongRecap, monthKind } from '../format/long-recap.js';
-import { encodeWithin } from '../../records/shrinking.js';
+import type { Reading } from '../../feature/feature.ts';
+import { gaugeNamed } from '../history.fixture.ts';
+import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.ts';
+import { type LongHistory, parseLongHistory } from './long-history.ts';
+import { fitLongRecap, type LongRecap, monthKind } from '../format/long-recap.ts';
+import { encodeWithin } from '../../records/shrinking.ts';
 
 const startMs = Date.UTC(2026, 0, 1);
 const cpu = (value: number): Reading[] => [{ metric: gaugeNamed('system.cpu.utilization'), value }];

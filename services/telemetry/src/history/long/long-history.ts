@@ -2,11 +2,11 @@
 import { hourMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
-import type { FeatureContext } from '../../feature/feature.js';
-import type { MeasuredValue } from '../../series/series.js';
-import { parseFile, serializeHistory } from '../history-store.js';
-import { LongRecorder } from './long-recorder.js';
-import { longKinds, type LongRecap, type LongSpan, longSpans } from '../format/long-recap.js';
+import type { FeatureContext } from '../../feature/feature.ts';
+import type { MeasuredValue } from '../../series/series.ts';
+import { parseFile, serializeHistory } from '../history-store.ts';
+import { LongRecorder } from './long-recorder.ts';
+import { longKinds, type LongRecap, type LongSpan, longSpans } from '../format/long-recap.ts';
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'clock'> {
   readonly file: StoredFile;

@@ -1,11 +1,11 @@
 /** Records a month and a year of history for selected metrics of this machine. */
 import { metricId, type Now } from '@starling/gossip';
 import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
-import type { MeasuredValue } from '../../series/series.js';
-import { maxMetricBytes } from '../format/recap.js';
-import { type LongRecap, type LongSpan, longSpans } from '../format/long-recap.js';
-import { Ring } from './ring.js';
-import { groupOf, groupQuotas, isWanted, recordedNames } from './series-groups.js';
+import type { MeasuredValue } from '../../series/series.ts';
+import { maxMetricBytes } from '../format/recap.ts';
+import { type LongRecap, type LongSpan, longSpans } from '../format/long-recap.ts';
+import { Ring } from './ring.ts';
+import { groupOf, groupQuotas, isWanted, recordedNames } from './series-groups.ts';
 
 interface Series extends Readonly<Record<LongSpan, Ring>> {
   /** When the series last had a value, Unix time. */

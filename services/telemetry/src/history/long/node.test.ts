@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { gaugeNamed } from '../history.fixture.js';
-import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
-import { longHistoryFeature } from './node.js';
-import { longKinds, type LongRecap, longSpans } from '../format/long-recap.js';
-import { contextOf } from '../../feature/context.fixture.js';
+import { gaugeNamed } from '../history.fixture.ts';
+import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.ts';
+import { longHistoryFeature } from './node.ts';
+import { longKinds, type LongRecap, longSpans } from '../format/long-recap.ts';
+import { contextOf } from '../../feature/context.fixture.ts';
 
 const metric = 'system.cpu.utilization';
 const startMs = Date.UTC(2026, 0, 1);

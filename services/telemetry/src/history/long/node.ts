@@ -9,12 +9,12 @@
  *     starling history db-1 --since 1y --csv
  */
 import { limits, type NodeId } from '@starling/gossip';
-import type { NoSettings, Provider } from '../../feature/feature.js';
-import type { Needs } from '../../feature/needs.js';
-import type { ListOffers } from '../../feature/feature-list.js';
-import { sitesSource } from '../../series/series.js';
-import { LongHistory, longHistoryFile } from './long-history.js';
-import { longKinds, type LongSpan, longSpans } from '../format/long-recap.js';
+import type { NoSettings, Provider } from '../../feature/feature.ts';
+import type { Needs } from '../../feature/needs.ts';
+import type { ListOffers } from '../../feature/feature-list.ts';
+import { sitesSource } from '../../series/series.ts';
+import { LongHistory, longHistoryFile } from './long-history.ts';
+import { longKinds, type LongSpan, longSpans } from '../format/long-recap.ts';
 
 const noCustomMetrics: readonly string[] = [];
 

@@ -3,8 +3,8 @@
  * holds. So if the clock is wrong for a while, only the slots written in that time are lost.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
-import { readValues, type PackedValues, writeValues } from '../format/packed-values.js';
-import type { LongSeries } from '../format/long-recap.js';
+import { readValues, type PackedValues, writeValues } from '../format/packed-values.ts';
+import type { LongSeries } from '../format/long-recap.ts';
 
 export class Ring {
   readonly #count: number;

@@ -1,8 +1,8 @@
-import type { CgroupUsage } from '../cgroup.js';
-import type { Collector } from '../collector.js';
-import { platform } from '../platform.js';
-import { countCpus, parseMemory } from '../../machine/proc.js';
-import { gauge, type Measurement, rounding } from '../reading.js';
+import type { CgroupUsage } from '../cgroup.ts';
+import type { Collector } from '../collector.ts';
+import { platform } from '../platform.ts';
+import { countCpus, parseMemory } from '../../machine/proc.ts';
+import { gauge, type Measurement, rounding } from '../reading.ts';
 
 const cpuCount = gauge('system.cpu.logical.count', '{cpu}', rounding.whole);
 const memoryLimit = gauge('system.memory.limit', 'By', rounding.tenthOfMegabyte);

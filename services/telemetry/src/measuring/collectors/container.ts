@@ -1,7 +1,7 @@
-import { Unmeasurable } from '../../machine/errors.js';
-import type { Collector } from '../collector.js';
-import { Total } from '../counters.js';
-import { counter, gauge, type Measurement, rounding } from '../reading.js';
+import { Unmeasurable } from '../../machine/errors.ts';
+import type { Collector } from '../collector.ts';
+import { Total } from '../counters.ts';
+import { counter, gauge, type Measurement, rounding } from '../reading.ts';
 
 const workingSet = gauge('container.memory.working_set', 'By', rounding.tenthOfMegabyte);
 const utilization = gauge('container.memory.utilization', '1', rounding.thousandth);

@@ -1,8 +1,8 @@
-import type { Collector } from '../collector.js';
-import { Increase, sum, Total } from '../counters.js';
-import { platform } from '../platform.js';
-import { type CpuSeconds, parseCpuSeconds } from '../../machine/proc.js';
-import { counter, gauge, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { Increase, sum, Total } from '../counters.ts';
+import { platform } from '../platform.ts';
+import { type CpuSeconds, parseCpuSeconds } from '../../machine/proc.ts';
+import { counter, gauge, rounding } from '../reading.ts';
 
 const utilization = gauge('system.cpu.utilization', '1', rounding.thousandth);
 const modes = ['user', 'system', 'idle', 'iowait', 'steal'] as const;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Machine, publishedOf, telemetryAt, valuesOf } from '../machine.fixture.js';
+import { Machine, publishedOf, telemetryAt, valuesOf } from '../machine.fixture.ts';
 
 let machine: Machine;
 beforeEach(() => void (machine = new Machine()));

@@ -2,12 +2,12 @@
  * What the kernel tells everybody about failing disks. SMART needs privileges, and the error count of a SCSI disk includes
  * commands that it merely does not know. The files are read one after another, so that a driver that hangs holds one thread.
  */
-import type { Machine } from '../../machine/machine.js';
-import { orUnknown } from '../../machine/errors.js';
-import type { Collector } from '../collector.js';
-import { sum } from '../counters.js';
-import { parseNumber, words } from '../../machine/proc.js';
-import { gauge, type Measurement, rounding } from '../reading.js';
+import type { Machine } from '../../machine/machine.ts';
+import { orUnknown } from '../../machine/errors.ts';
+import type { Collector } from '../collector.ts';
+import { sum } from '../counters.ts';
+import { parseNumber, words } from '../../machine/proc.ts';
+import { gauge, type Measurement, rounding } from '../reading.ts';
 
 export const diskErrors: Collector = {
   name: 'disk-errors',

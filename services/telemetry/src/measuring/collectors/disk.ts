@@ -1,9 +1,9 @@
-import type { Collector } from '../collector.js';
-import { Increase, maximum } from '../counters.js';
-import { addUpDevices } from '../device-totals.js';
-import { findDisks } from '../devices.js';
-import { type DiskCounts, parseDisks, parsePressure } from '../../machine/proc.js';
-import { counter, type Measurement, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { Increase, maximum } from '../counters.ts';
+import { addUpDevices } from '../device-totals.ts';
+import { findDisks } from '../devices.ts';
+import { type DiskCounts, parseDisks, parsePressure } from '../../machine/proc.ts';
+import { counter, type Measurement, rounding } from '../reading.ts';
 
 const { hundredth, whole, kilobyte } = rounding;
 const [reading, writing] = ['read', 'write'].map((direction) => ({ 'disk.io.direction': direction }));

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { AskMounts } from '../../machine/host.js';
-import { parseStat } from '../../machine/statfs.js';
-import { Unmeasurable } from '../../machine/errors.js';
-import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from '../machine.fixture.js';
-import { MountProber } from '../mount-prober.js';
-import { findFileSystems } from '../mounts.js';
+import type { AskMounts } from '../../machine/host.ts';
+import { parseStat } from '../../machine/statfs.ts';
+import { Unmeasurable } from '../../machine/errors.ts';
+import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from '../machine.fixture.ts';
+import { MountProber } from '../mount-prober.ts';
+import { findFileSystems } from '../mounts.ts';
 
 let machine: Machine;
 beforeEach(() => void (machine = new Machine()));

@@ -1,15 +1,15 @@
 /** Space, inodes and state of the local file systems, and whether network file systems answer. */
 import { showBytes } from '@starling/runtime';
-import type { ByteString, Space } from '../../machine/host.js';
-import { type Mount, toByteString } from '../../machine/mount-table.js';
-import type { Collected, Collector } from '../collector.js';
-import { ForcedReadOnly } from '../forced-read-only.js';
-import { MountProber } from '../mount-prober.js';
-import { type FileSystem, findFileSystems } from '../mounts.js';
-import { gauge, type Measurement, type Rank, rounding, unmeasurable } from '../reading.js';
-import type { Outcome, SourceReport } from '../source.js';
-import { volumeOf } from '../volumes.js';
-import { asPartOfPool, measureZfsPools } from '../zfs-pools.js';
+import type { ByteString, Space } from '../../machine/host.ts';
+import { type Mount, toByteString } from '../../machine/mount-table.ts';
+import type { Collected, Collector } from '../collector.ts';
+import { ForcedReadOnly } from '../forced-read-only.ts';
+import { MountProber } from '../mount-prober.ts';
+import { type FileSystem, findFileSystems } from '../mounts.ts';
+import { gauge, type Measurement, type Rank, rounding, unmeasurable } from '../reading.ts';
+import type { Outcome, SourceReport } from '../source.ts';
+import { volumeOf } from '../volumes.ts';
+import { asPartOfPool, measureZfsPools } from '../zfs-pools.ts';
 
 const maxFileSystems = 2_048;
 /**

@@ -1,9 +1,9 @@
 /** Faults of hardware and hypervisor that the kernel tells everybody. A healthy machine publishes none of these series. */
-import type { Machine } from '../../machine/machine.js';
-import type { Collector } from '../collector.js';
-import { Increase, sum } from '../counters.js';
-import { parseCpuSeconds, parseNumber, words } from '../../machine/proc.js';
-import { gauge, type Measurement, rounding } from '../reading.js';
+import type { Machine } from '../../machine/machine.ts';
+import type { Collector } from '../collector.ts';
+import { Increase, sum } from '../counters.ts';
+import { parseCpuSeconds, parseNumber, words } from '../../machine/proc.ts';
+import { gauge, type Measurement, rounding } from '../reading.ts';
 
 const uncorrected = gauge('starling.memory.uncorrected_errors', '{error}', rounding.whole);
 const corrected = gauge('starling.memory.corrected_errors', '{error}', rounding.whole);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { OutgoingPorts } from '../outgoing-ports.js';
-import { kernelLimits } from './kernel-limits.js';
+import { OutgoingPorts } from '../outgoing-ports.ts';
+import { kernelLimits } from './kernel-limits.ts';
 
 const pod = {
   '/proc/sys/net/ipv4/ip_forward': '0',

@@ -1,8 +1,8 @@
-import type { Collected, Collector } from '../collector.js';
-import { Increase, sum } from '../counters.js';
-import { OutgoingPorts } from '../outgoing-ports.js';
-import { parseNumber, type ReadText, words } from '../../machine/proc.js';
-import { counter, gauge, type Measurement, rounding } from '../reading.js';
+import type { Collected, Collector } from '../collector.ts';
+import { Increase, sum } from '../counters.ts';
+import { OutgoingPorts } from '../outgoing-ports.ts';
+import { parseNumber, type ReadText, words } from '../../machine/proc.ts';
+import { counter, gauge, type Measurement, rounding } from '../reading.ts';
 
 type Usage = readonly [used: number | undefined, limit: number | undefined];
 

@@ -2,8 +2,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { ConditionMonitor } from '@starling/monitor/core/rules/condition-monitor';
 import { defaultRules } from '@starling/monitor/core/rules/rules';
-import { Machine, telemetryAt } from '../machine.fixture.js';
-import { filesystem, hardware, kernelLimits, swap } from './index.js';
+import { Machine, telemetryAt } from '../machine.fixture.ts';
+import { filesystem, hardware, kernelLimits, swap } from './index.ts';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,8 +1,8 @@
-import type { Machine } from '../../machine/machine.js';
-import type { Collector } from '../collector.js';
-import { platform } from '../platform.js';
-import { parseNumber, type ReadText, words } from '../../machine/proc.js';
-import { gauge, rounding } from '../reading.js';
+import type { Machine } from '../../machine/machine.ts';
+import type { Collector } from '../collector.ts';
+import { platform } from '../platform.ts';
+import { parseNumber, type ReadText, words } from '../../machine/proc.ts';
+import { gauge, rounding } from '../reading.ts';
 
 const { hundredth, whole } = rounding;
 const averages = [

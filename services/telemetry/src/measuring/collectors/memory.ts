@@ -1,9 +1,9 @@
-import { parseMounts } from '../../machine/mount-table.js';
-import { Unmeasurable } from '../../machine/errors.js';
-import type { Collector } from '../collector.js';
-import { platform } from '../platform.js';
-import { parseMemory, parseZfsReclaimable } from '../../machine/proc.js';
-import { gauge, rounding } from '../reading.js';
+import { parseMounts } from '../../machine/mount-table.ts';
+import { Unmeasurable } from '../../machine/errors.ts';
+import type { Collector } from '../collector.ts';
+import { platform } from '../platform.ts';
+import { parseMemory, parseZfsReclaimable } from '../../machine/proc.ts';
+import { gauge, rounding } from '../reading.ts';
 
 const usage = gauge('system.memory.usage', 'By', rounding.tenthOfMegabyte, { 'system.memory.state': 'used' });
 const utilization = gauge('system.memory.utilization', '1', rounding.thousandth);

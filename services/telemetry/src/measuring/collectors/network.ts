@@ -1,8 +1,8 @@
-import type { Collector } from '../collector.js';
-import { addUpDevices } from '../device-totals.js';
-import { findInterfaces } from '../devices.js';
-import { type NetworkCounts, parseInterfaces } from '../../machine/proc.js';
-import { counter, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { addUpDevices } from '../device-totals.ts';
+import { findInterfaces } from '../devices.ts';
+import { type NetworkCounts, parseInterfaces } from '../../machine/proc.ts';
+import { counter, rounding } from '../reading.ts';
 
 const { whole, kilobyte } = rounding;
 const [receive, transmit] = ['receive', 'transmit'].map((direction) => ({ 'network.io.direction': direction }));

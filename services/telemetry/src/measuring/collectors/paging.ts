@@ -1,8 +1,8 @@
-import { Unmeasurable } from '../../machine/errors.js';
-import type { Collector } from '../collector.js';
-import { Total } from '../counters.js';
-import { parseField, parseMemory, parseZfsReclaimable } from '../../machine/proc.js';
-import { counter, gauge, rounding } from '../reading.js';
+import { Unmeasurable } from '../../machine/errors.ts';
+import type { Collector } from '../collector.ts';
+import { Total } from '../counters.ts';
+import { parseField, parseMemory, parseZfsReclaimable } from '../../machine/proc.ts';
+import { counter, gauge, rounding } from '../reading.ts';
 
 const { whole, tenthOfMegabyte } = rounding;
 const swapUsage = gauge('system.paging.usage', 'By', tenthOfMegabyte, { 'system.paging.state': 'used' });

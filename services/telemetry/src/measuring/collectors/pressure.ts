@@ -1,8 +1,8 @@
-import { Unmeasurable } from '../../machine/errors.js';
-import type { Collector } from '../collector.js';
-import { Total } from '../counters.js';
-import { parsePressure } from '../../machine/proc.js';
-import { counter, rounding } from '../reading.js';
+import { Unmeasurable } from '../../machine/errors.ts';
+import type { Collector } from '../collector.ts';
+import { Total } from '../counters.ts';
+import { parsePressure } from '../../machine/proc.ts';
+import { counter, rounding } from '../reading.ts';
 
 /** For a whole machine, the kernel does not define the full pressure of the CPU. */
 const pressures = [

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import type { Collector } from '../collector.js';
-import { platform } from '../platform.js';
-import { counter, gauge, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { platform } from '../platform.ts';
+import { counter, gauge, rounding } from '../reading.ts';
 
 const cpuTime = counter('process.cpu.time', 's', rounding.hundredth);
 const memoryUsage = gauge('process.memory.usage', 'By', rounding.tenthOfMegabyte);

@@ -1,7 +1,7 @@
-import type { Collector } from '../collector.js';
-import { Increase } from '../counters.js';
-import { parseField, parseMemory, parseZfsReclaimable } from '../../machine/proc.js';
-import { counter, gauge, type Measurement, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { Increase } from '../counters.ts';
+import { parseField, parseMemory, parseZfsReclaimable } from '../../machine/proc.ts';
+import { counter, gauge, type Measurement, rounding } from '../reading.ts';
 
 const utilization = gauge('system.paging.utilization', '1', rounding.thousandth);
 const shortage = gauge('starling.swap.shortage_ratio', '1', rounding.thousandth);

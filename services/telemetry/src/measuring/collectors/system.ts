@@ -1,5 +1,5 @@
-import type { Collector } from '../collector.js';
-import { gauge, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { gauge, rounding } from '../reading.ts';
 
 /** Keeps the descriptor small. */
 const maxLength = 48;

@@ -1,7 +1,7 @@
-import type { Collector } from '../collector.js';
-import { Total } from '../counters.js';
-import { parseTcpCounters } from '../../machine/proc.js';
-import { counter, rounding } from '../reading.js';
+import type { Collector } from '../collector.ts';
+import { Total } from '../counters.ts';
+import { parseTcpCounters } from '../../machine/proc.ts';
+import { counter, rounding } from '../reading.ts';
 
 const metric = counter('starling.network.tcp.retransmissions', '{segment}', rounding.whole);
 

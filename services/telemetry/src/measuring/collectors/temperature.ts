@@ -1,10 +1,10 @@
 /** Temperatures of the machine: the highest of each kind of sensor, such as the sensors of all cores. */
-import type { Machine } from '../../machine/machine.js';
-import { Unmeasurable } from '../../machine/errors.js';
-import type { Collected, Collector } from '../collector.js';
-import { parseNumber, words } from '../../machine/proc.js';
-import { gauge, type Measurement, rounding, unmeasurable } from '../reading.js';
-import type { SourceReport } from '../source.js';
+import type { Machine } from '../../machine/machine.ts';
+import { Unmeasurable } from '../../machine/errors.ts';
+import type { Collected, Collector } from '../collector.ts';
+import { parseNumber, words } from '../../machine/proc.ts';
+import { gauge, type Measurement, rounding, unmeasurable } from '../reading.ts';
+import type { SourceReport } from '../source.ts';
 
 /** Sensors without a chip behind them return values outside of this range, degrees Celsius. */
 const plausible = { from: -60, to: 125 };

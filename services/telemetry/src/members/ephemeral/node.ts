@@ -1,8 +1,8 @@
 /** Tells the other nodes that this machine comes and goes. A node with telemetry only does so too. */
 import { readBoolean, setting } from '@starling/runtime';
-import { ephemeralKind } from './record.js';
-import type { FeatureContext } from '../../feature/feature.js';
-import type { Needs } from '../../feature/needs.js';
+import { ephemeralKind } from './record.ts';
+import type { FeatureContext } from '../../feature/feature.ts';
+import type { Needs } from '../../feature/needs.ts';
 
 export const ephemeralSettings = {
   isEphemeral: setting(

@@ -1,8 +1,8 @@
 /** An ephemeral host, such as a laptop, publishes this record, so that the other nodes do not page when the host vanishes. */
 import type { NodeId } from '@starling/gossip/format';
-import type { KnownNetwork } from '../../feature/feature.js';
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
+import type { KnownNetwork } from '../../feature/feature.ts';
+import type { RecordKind } from '../../records/record-kind.ts';
+import { codecOf, field } from '../../records/fields.ts';
 
 export const ephemeralKind: RecordKind<boolean> = {
   name: 'ephemeral',

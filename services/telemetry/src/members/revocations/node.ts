@@ -17,10 +17,10 @@ import {
   operatorKeySettings,
 } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../../feature/feature.js';
-import type { Needs } from '../../feature/needs.js';
-import { replicate } from '../../replicated/node.js';
-import { revocationsAppliedKind, revocationsIn, revocationsKind } from './record.js';
+import type { Feature, FeatureContext } from '../../feature/feature.ts';
+import type { Needs } from '../../feature/needs.ts';
+import { replicate } from '../../replicated/node.ts';
+import { revocationsAppliedKind, revocationsIn, revocationsKind } from './record.ts';
 
 type OwnNeeds = Needs<'noteLapse' | 'setRevoked'>;
 type Context = FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & OwnNeeds;

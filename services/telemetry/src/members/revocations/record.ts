@@ -3,8 +3,8 @@
  * list.
  */
 import { fromHex, revocationEntries, revocationsApplied, toHex } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { replicatedKind } from '../../replicated/entries.js';
+import type { RecordKind } from '../../records/record-kind.ts';
+import { replicatedKind } from '../../replicated/entries.ts';
 
 export {
   decodeRevocations,

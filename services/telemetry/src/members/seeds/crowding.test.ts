@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { gapOf } from '@starling/monitor/alerting/gaps/gap';
-import { type BlindSpot, BlindSpots } from '../../records/blind-spots.js';
-import { noteCrowding } from './crowding.js';
+import { type BlindSpot, BlindSpots } from '../../records/blind-spots.ts';
+import { noteCrowding } from './crowding.ts';
 
 it('a node advises another seed while more than 200 hosts depend on it', () => {
   const published: (readonly BlindSpot[])[] = [];

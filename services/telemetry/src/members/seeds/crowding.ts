@@ -1,7 +1,7 @@
 /** Lets `starling doctor` advise another seed before this node has to turn away hosts behind routers (PROTOCOL 6.18). */
 import { limits } from '@starling/gossip';
-import { noteBlindSpot } from '../../records/blind-spots.js';
-import type { Needs } from '../../feature/needs.js';
+import { noteBlindSpot } from '../../records/blind-spots.ts';
+import type { Needs } from '../../feature/needs.ts';
 
 /** The advice comes while about a tenth of the room is left. */
 const maxUncrowdedPeers = 200;

@@ -11,11 +11,11 @@
 import { ProblemError, type SeedsResponse } from '@starling/contract';
 import { type ReplicatedEntry, seedListIn } from '@starling/gossip/format';
 import { operatorKeySettings } from '@starling/network/replicated';
-import type { Feature } from '../../feature/feature.js';
-import type { Needs } from '../../feature/needs.js';
-import { replicateOperatorEntry } from '../../replicated/operator-entry.js';
-import { seedsKind } from './record.js';
-import { noteCrowding } from './crowding.js';
+import type { Feature } from '../../feature/feature.ts';
+import type { Needs } from '../../feature/needs.ts';
+import { replicateOperatorEntry } from '../../replicated/operator-entry.ts';
+import { seedsKind } from './record.ts';
+import { noteCrowding } from './crowding.ts';
 
 type OwnNeeds = Needs<'noteLapse' | 'setSeeds' | 'dependentPeers'>;
 

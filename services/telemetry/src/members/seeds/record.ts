@@ -1,7 +1,7 @@
 /** The record of the seeds that an operator has signed (PROTOCOL 6.12). */
 import { decodeSeedList, encodeSeedList, seedEntries } from '@starling/gossip/format';
-import { type ReplicatedKind, replicatedKind } from '../../replicated/entries.js';
-import { firstItems } from '../../records/shrinking.js';
+import { type ReplicatedKind, replicatedKind } from '../../replicated/entries.ts';
+import { firstItems } from '../../records/shrinking.ts';
 
 export { type SeedList, seedListLimits, seedsEntryKey } from '@starling/gossip/format';
 

@@ -9,11 +9,11 @@
  * tab, and both pods still reject a copy of the cookie after they were replaced.
  */
 import { ProblemError, rejectRequest, type SignOutsResponse } from '@starling/contract';
-import type { Feature, NoSettings } from '../../feature/feature.js';
-import type { Needs } from '../../feature/needs.js';
-import { majorityClockOf } from '../../replicated/member-entries.js';
-import { replicate } from '../../replicated/node.js';
-import { signOutsKind } from './record.js';
+import type { Feature, NoSettings } from '../../feature/feature.ts';
+import type { Needs } from '../../feature/needs.ts';
+import { majorityClockOf } from '../../replicated/member-entries.ts';
+import { replicate } from '../../replicated/node.ts';
+import { signOutsKind } from './record.ts';
 
 export const signOutsFeature: Feature<NoSettings, Needs<'noteLapse'>> = {
   async start(context) {

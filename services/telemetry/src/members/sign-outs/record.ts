@@ -1,6 +1,6 @@
 /** The wire format of sign-outs (docs/MONITOR-RECORDS.md). The key of an entry is the id of a session, and its value is empty. */
-import { replicatedKind } from '../../replicated/entries.js';
-import { firstItems } from '../../records/shrinking.js';
+import { replicatedKind } from '../../replicated/entries.ts';
+import { firstItems } from '../../records/shrinking.ts';
 
 export const signOutsKind = replicatedKind({
   name: 'sign-outs',

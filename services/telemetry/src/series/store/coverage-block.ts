@@ -6,8 +6,8 @@
  *
  * The series of one source begin and end together, so they share a coverage.
  */
-import { type Coverage, type CoveredSpan, shareOf } from '../coverage.js';
-import { coverageBlockBytes, isIntact, seal, slotsPerFile, viewOf } from './layout.js';
+import { type Coverage, type CoveredSpan, shareOf } from '../coverage.ts';
+import { coverageBlockBytes, isIntact, seal, slotsPerFile, viewOf } from './layout.ts';
 
 /** The coverages of the series that existed for only a part of a row, by slot. */
 export type PartialSlots = ReadonlyMap<number, Coverage>;

@@ -14,7 +14,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
-import { missingCode } from '../value-code.js';
+import { missingCode } from '../value-code.ts';
 
 export const slotsPerFile = 200;
 export const entryBytes = 512;

@@ -3,9 +3,9 @@
  * It also remembers when the store began, so that an outage before the first saved row differs from a later start.
  */
 import { BoundedMap } from '@starling/gossip';
-import { type StateDeclaration, stored } from '../../feature/state.js';
-import { minuteMs, storedSourceOf } from './layout.js';
-import type { StepRange } from './step-totals.js';
+import { type StateDeclaration, stored } from '../../feature/state.ts';
+import { minuteMs, storedSourceOf } from './layout.ts';
+import type { StepRange } from './step-totals.ts';
 
 /** Consecutive minutes in which the counters of a source lack events. The times are Unix times. */
 interface Interruption {

@@ -1,8 +1,8 @@
 /** Collects the values of a minute, a half hour or a day that has not ended yet, for all series of one file. */
-import { isWhole, joinCoverages, type Coverage, type MeasuredWindow, whole, type Window } from '../coverage.js';
-import { encodeValue } from '../value-code.js';
-import { noPartialSlots, type PartialSlots } from './coverage-block.js';
-import { encodeRow, type RowHeader, slotsPerFile, unknownCell } from './layout.js';
+import { isWhole, joinCoverages, type Coverage, type MeasuredWindow, whole, type Window } from '../coverage.ts';
+import { encodeValue } from '../value-code.ts';
+import { noPartialSlots, type PartialSlots } from './coverage-block.ts';
+import { encodeRow, type RowHeader, slotsPerFile, unknownCell } from './layout.ts';
 
 /** A time for which it is known which series existed: a complete measurement in a minute, or a finer row. */
 interface Part extends MeasuredWindow {

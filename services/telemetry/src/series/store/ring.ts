@@ -2,10 +2,10 @@
  * The rows of one resolution in one file. A new row replaces the row that was written longest ago, whatever time it states.
  * So a wrong clock adds rows with wrong times, and selects no row to overwrite.
  */
-import type { BlockFile, BlockWrite } from '../../feature/block-storage.js';
-import { decodeCoverageBlock, encodeCoverageBlock } from './coverage-block.js';
-import { coverageBlockBytes, decodeRowHeader, positionOfCoverages, positionOfTier, rowBytes, tiers } from './layout.js';
-import type { Row } from './open-interval.js';
+import type { BlockFile, BlockWrite } from '../../feature/block-storage.ts';
+import { decodeCoverageBlock, encodeCoverageBlock } from './coverage-block.ts';
+import { coverageBlockBytes, decodeRowHeader, positionOfCoverages, positionOfTier, rowBytes, tiers } from './layout.ts';
+import type { Row } from './open-interval.ts';
 
 export type RowVisitor = (row: Row) => void;
 

@@ -1,6 +1,6 @@
 /** Decides which series gives up its slot when the store is full. */
 import { groupBy } from '@starling/contract';
-import { machineSource } from '../series.js';
+import { machineSource } from '../series.ts';
 
 export interface Occupant {
   readonly source: string;

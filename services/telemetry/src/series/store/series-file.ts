@@ -2,9 +2,9 @@
  * One file with 200 series. Minutes roll up into half hours, and half hours into days. Only the three open intervals are in
  * memory. A start rebuilds the open half hour and day from the finer rows, so they need no writes of their own.
  */
-import type { BlockFile } from '../../feature/block-storage.js';
-import { shareOf, whole, wholeSpan, type Window } from '../coverage.js';
-import { decodeValue } from '../value-code.js';
+import type { BlockFile } from '../../feature/block-storage.ts';
+import { shareOf, whole, wholeSpan, type Window } from '../coverage.ts';
+import { decodeValue } from '../value-code.ts';
 import {
   decodeEntry,
   encodeEntry,
@@ -17,10 +17,10 @@ import {
   type SeriesDefinition,
   slotsPerFile,
   tiers,
-} from './layout.js';
-import { coveredSecondsOf, OpenInterval, type Row } from './open-interval.js';
-import { Ring } from './ring.js';
-import { type Statistic, type StepRange, StepTotals } from './step-totals.js';
+} from './layout.ts';
+import { coveredSecondsOf, OpenInterval, type Row } from './open-interval.ts';
+import { Ring } from './ring.ts';
+import { type Statistic, type StepRange, StepTotals } from './step-totals.ts';
 
 export interface SlotSeries extends Entry {
   readonly slot: number;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { shareOf, whole } from '../coverage.js';
-import { SeriesRecorder } from '../series-recorder.js';
-import { minuteMs, startMs, usage, VirtualStore } from '../series.fixture.js';
-import { decodeValue, encodeValue } from '../value-code.js';
-import { fileBytes, positionOfTier } from './layout.js';
+import { shareOf, whole } from '../coverage.ts';
+import { SeriesRecorder } from '../series-recorder.ts';
+import { minuteMs, startMs, usage, VirtualStore } from '../series.fixture.ts';
+import { decodeValue, encodeValue } from '../value-code.ts';
+import { fileBytes, positionOfTier } from './layout.ts';
 
 const many = (count: number, source: string, value = 1) =>
   Array.from({ length: count }, (_, i) => usage(`${source}-${i}`, value, source));

@@ -1,8 +1,8 @@
 /** Keeps a year of this node's series in up to ten files. A file is added when the others are full and the disk has room. */
 import { groupBy } from '@starling/contract';
 import { metricId, type Now } from '@starling/gossip';
-import type { BlockStorage } from '../../feature/block-storage.js';
-import { type MeasurementGaps, noGaps, type RecordedValue } from '../series.js';
+import type { BlockStorage } from '../../feature/block-storage.ts';
+import { type MeasurementGaps, noGaps, type RecordedValue } from '../series.ts';
 import {
   encodeEntry,
   fileBytes,
@@ -11,11 +11,11 @@ import {
   type SeriesDefinition,
   slotsPerFile,
   storedSourceOf,
-} from './layout.js';
-import { Losses } from './losses.js';
-import { chooseReplaced } from './room.js';
-import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
-import type { Beginning, StepValues } from './step-totals.js';
+} from './layout.ts';
+import { Losses } from './losses.ts';
+import { chooseReplaced } from './room.ts';
+import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.ts';
+import type { Beginning, StepValues } from './step-totals.ts';
 
 export const maxSeries = 2_000;
 export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;

@@ -11,11 +11,11 @@ import {
   shareOf,
   whole,
   type Window,
-} from '../coverage.js';
-import { decodeValue, missingCode } from '../value-code.js';
-import type { PartialSlots } from './coverage-block.js';
-import { type Entry, maximumCodeAt, meanCodeAt, minFirstRowMs, minuteMs, slotsPerFile } from './layout.js';
-import { coveredSecondsOf, type Row } from './open-interval.js';
+} from '../coverage.ts';
+import { decodeValue, missingCode } from '../value-code.ts';
+import type { PartialSlots } from './coverage-block.ts';
+import { type Entry, maximumCodeAt, meanCodeAt, minFirstRowMs, minuteMs, slotsPerFile } from './layout.ts';
+import { coveredSecondsOf, type Row } from './open-interval.ts';
 
 export type Statistic = 'mean' | 'max';
 

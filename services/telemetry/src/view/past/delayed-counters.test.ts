@@ -1,6 +1,6 @@
 import { kinds } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { DelayedCounters } from './delayed-counters.js';
+import { DelayedCounters } from './delayed-counters.ts';
 
 it('a slow sample follows a break after a restart, even if it is added before the sample of its bundle', () => {
   const counters = new DelayedCounters();

@@ -6,9 +6,9 @@
  * fall when a balancer sends the next scrape to another node. A node that may lack a sample serves no value instead.
  */
 import { type Bundle, fromMultiple, kinds, pickMultiples } from '@starling/gossip';
-import type { MetricList } from '../metric-registry.js';
-import type { LinkedSample, RecentSamples, SampleContext } from './recent-samples.js';
-import { maxCalmGapMs } from './resample.js';
+import type { MetricList } from '../metric-registry.ts';
+import type { LinkedSample, RecentSamples, SampleContext } from './recent-samples.ts';
+import { maxCalmGapMs } from './resample.ts';
 
 /** The time within which a published sample reaches every node. */
 const arrivalMarginMs = 3_000;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { NodeId } from '@starling/gossip';
-import { FormerNodes } from './former-nodes.js';
+import { FormerNodes } from './former-nodes.ts';
 
 function forgottenAt(forgottenAtMs: number, count: number, isRetired = false): FormerNodes {
   const former = new FormerNodes();

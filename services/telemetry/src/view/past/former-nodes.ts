@@ -1,8 +1,8 @@
 /** Keeps the outline of each forgotten node for a day, so that forgetting a machine changes no earlier moment. */
 import { dayMs, type NodeSummary } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import { type StateDeclaration, stored } from '../../feature/state.js';
-import { absentAt, aliveAt } from './past-status.js';
+import { type StateDeclaration, stored } from '../../feature/state.ts';
+import { absentAt, aliveAt } from './past-status.ts';
 
 /** A period in which a node did not run. */
 export interface FormerOutage {

@@ -3,8 +3,8 @@
  * same events.
  */
 import { type Labelled, printable, type TimelineEvent } from '@starling/contract';
-import type { Incident } from '../../history/format/recap.js';
-import { describeRestart, type Restart } from '../../records/restarts.js';
+import type { Incident } from '../../history/format/recap.ts';
+import { describeRestart, type Restart } from '../../records/restarts.ts';
 
 /**
  * Tolerance when matching an observed outage with the node's own record of it. That record is exact only to about a

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { longValuesOf } from './long-past.js';
-import { resample } from './resample.js';
+import { longValuesOf } from './long-past.ts';
+import { resample } from './resample.ts';
 
 it('the mean of two hours does not reach back before the first start of a node', () => {
   const [stepMs, endMs] = [1_800_000, Date.UTC(2027, 0, 2)];

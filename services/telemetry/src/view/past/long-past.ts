@@ -1,10 +1,10 @@
 /** Reads a node's values from before the last day, out of its published month and year of history (PROTOCOL 4.20). */
 import { dayMs } from '@starling/contract';
-import { type LongRecap, type LongSpan, longSpans } from '../../history/format/long-recap.js';
-import type { Recap } from '../../history/format/recap.js';
-import type { TimeRange } from '../network-reader.js';
-import { measuredPeriods } from './node-past.js';
-import type { PastValues } from './resample.js';
+import { type LongRecap, type LongSpan, longSpans } from '../../history/format/long-recap.ts';
+import type { Recap } from '../../history/format/recap.ts';
+import type { TimeRange } from '../network-reader.ts';
+import { measuredPeriods } from './node-past.ts';
+import type { PastValues } from './resample.ts';
 
 /** Returns a node's month or year of history, converted to this node's clock, or null if there is none. */
 export type LongRecapReader = (span: LongSpan) => LongRecap | null;

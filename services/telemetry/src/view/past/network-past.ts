@@ -7,20 +7,20 @@ import {
   selectMetrics,
   type TimelineEvent,
 } from '@starling/contract';
-import type { Incident } from '../../history/format/recap.js';
+import type { Incident } from '../../history/format/recap.ts';
 import type { NodeId, Now } from '@starling/gossip';
 import { flatMapInSlices } from '@starling/runtime';
-import type { EventSelection, HistorySelection, IncidentMapper, TimeRange } from '../network-reader.js';
-import type { NodeRecord } from '../node-record.js';
-import type { NodeTable } from '../node-table.js';
-import { FormerNodes } from './former-nodes.js';
-import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.js';
-import { isDuringOutage, isNearOutage, lifecycleEvents } from './lifecycle-events.js';
-import { NodeHistory } from './node-history.js';
-import { sampledValues } from './node-past.js';
-import { rangeOfCopy, type RecentCopy, valuesInCopies } from './recent-copy.js';
-import { RecentSamples } from './recent-samples.js';
-import { maxCalmGapMs, type PastValues, resample, valueAt } from './resample.js';
+import type { EventSelection, HistorySelection, IncidentMapper, TimeRange } from '../network-reader.ts';
+import type { NodeRecord } from '../node-record.ts';
+import type { NodeTable } from '../node-table.ts';
+import { FormerNodes } from './former-nodes.ts';
+import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.ts';
+import { isDuringOutage, isNearOutage, lifecycleEvents } from './lifecycle-events.ts';
+import { NodeHistory } from './node-history.ts';
+import { sampledValues } from './node-past.ts';
+import { rangeOfCopy, type RecentCopy, valuesInCopies } from './recent-copy.ts';
+import { RecentSamples } from './recent-samples.ts';
+import { maxCalmGapMs, type PastValues, resample, valueAt } from './resample.ts';
 
 /**
  * To find a metric's value at a past moment, look at most this many publishing intervals further back. A running node

@@ -1,22 +1,22 @@
 /** The past of one node: its values, its state at a moment, and its incidents. */
 import type { ConditionInfo, HistorySeries, NodeSummary } from '@starling/contract';
-import { conditionsKind } from '../../records/conditions.js';
-import { continueRecap, incrementKind } from '../../history/increment.js';
-import { type Incident, type Recap, recapKind } from '../../history/format/recap.js';
-import { type Restart, restartsKind } from '../../records/restarts.js';
-import { longKinds, type LongRecap, type LongSpan } from '../../history/format/long-recap.js';
-import { recapDetailKind, withDetail } from '../../history/format/recap-detail.js';
+import { conditionsKind } from '../../records/conditions.ts';
+import { continueRecap, incrementKind } from '../../history/increment.ts';
+import { type Incident, type Recap, recapKind } from '../../history/format/recap.ts';
+import { type Restart, restartsKind } from '../../records/restarts.ts';
+import { longKinds, type LongRecap, type LongSpan } from '../../history/format/long-recap.ts';
+import { recapDetailKind, withDetail } from '../../history/format/recap-detail.ts';
 import type { Now, StoredBundle } from '@starling/gossip';
-import type { TimeRange } from '../network-reader.js';
-import { decodeFrom } from '../feature-records.js';
-import type { MetricRegistry } from '../metric-registry.js';
-import type { NodeRecord } from '../node-record.js';
-import type { FormerNode } from './former-nodes.js';
-import { isLongRange, type LongRecapReader, longValuesOf } from './long-past.js';
-import { measuredPeriods, sampledValues, valuesOf } from './node-past.js';
-import { absentAt, aliveAt } from './past-status.js';
-import type { SampledValues } from './recent-samples.js';
-import { type PastValues, resample, valueAt } from './resample.js';
+import type { TimeRange } from '../network-reader.ts';
+import { decodeFrom } from '../feature-records.ts';
+import type { MetricRegistry } from '../metric-registry.ts';
+import type { NodeRecord } from '../node-record.ts';
+import type { FormerNode } from './former-nodes.ts';
+import { isLongRange, type LongRecapReader, longValuesOf } from './long-past.ts';
+import { measuredPeriods, sampledValues, valuesOf } from './node-past.ts';
+import { absentAt, aliveAt } from './past-status.ts';
+import type { SampledValues } from './recent-samples.ts';
+import { type PastValues, resample, valueAt } from './resample.ts';
 
 /** The recent samples of one node, by metric id. */
 type Samples = ReadonlyMap<string, SampledValues>;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { sampledValues } from './node-past.js';
-import { valueAt } from './resample.js';
+import { sampledValues } from './node-past.ts';
+import { valueAt } from './resample.ts';
 
 it.each([
   ['begins at zero', [500, 510, 0, 10]],

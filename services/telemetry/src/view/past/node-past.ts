@@ -1,9 +1,9 @@
 /** Reads a node's past values from its published 24-hour history (PROTOCOL 4.11) and from its recent live values. */
 import type { MetricInfo, Span } from '@starling/contract';
-import { type Recap, recapSteps, type RecapValues } from '../../history/format/recap.js';
+import { type Recap, recapSteps, type RecapValues } from '../../history/format/recap.ts';
 import { limits } from '@starling/gossip';
-import { recentSampleLimits, type SampledValues } from './recent-samples.js';
-import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';
+import { recentSampleLimits, type SampledValues } from './recent-samples.ts';
+import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.ts';
 
 /**
  * The shortest times over which a rate is taken. Two fast samples may be milliseconds apart, so that rounding would decide

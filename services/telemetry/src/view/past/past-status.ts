@@ -1,7 +1,7 @@
 /** Builds the status that a node had at a past Unix time, without metric values. */
 import type { NodeSummary } from '@starling/contract';
-import type { Incident } from '../../history/format/recap.js';
-import { seconds } from '../node-record.js';
+import type { Incident } from '../../history/format/recap.ts';
+import { seconds } from '../node-record.ts';
 
 type Identity = Pick<NodeSummary, 'id' | 'name' | 'version' | 'labels' | 'incarnation'>;
 

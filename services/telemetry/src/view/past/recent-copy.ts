@@ -4,10 +4,10 @@
  */
 import { mainMetrics } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import { type StateDeclaration, stored } from '../../feature/state.js';
-import type { TimeRange } from '../network-reader.js';
-import { recentSampleLimits } from './recent-samples.js';
-import type { PastValues } from './resample.js';
+import { type StateDeclaration, stored } from '../../feature/state.ts';
+import type { TimeRange } from '../network-reader.ts';
+import { recentSampleLimits } from './recent-samples.ts';
+import type { PastValues } from './resample.ts';
 
 export interface RecentCopy {
   readonly fromMs: number;

@@ -1,6 +1,6 @@
 import { encodeSlowSample } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { RecentSamples, recentSampleLimits } from './recent-samples.js';
+import { RecentSamples, recentSampleLimits } from './recent-samples.ts';
 
 const metrics = Array.from({ length: 100 }, (_, i) => ({ id: `m${i}`, exponent: -1, isCounter: false }));
 const ids = new Set(['m7', 'm99']);

@@ -1,7 +1,7 @@
 /** Keeps the last 15 minutes of samples of all nodes in their encoded form, within a fixed memory limit. */
 import { fromMultiple, type NodeId, pickMultiples } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
-import type { MetricList } from '../metric-registry.js';
+import type { MetricList } from '../metric-registry.ts';
 
 /** The samples of one metric, oldest first. */
 export interface SampledValues {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { resample, valueAt } from './resample.js';
+import { resample, valueAt } from './resample.ts';
 
 const range = { fromMs: 0, stepMs: 60_000, steps: 5 };
 

@@ -1,6 +1,6 @@
 /** Resamples history of several resolutions to the evenly spaced points of a chart. */
 import { limits } from '@starling/gossip';
-import type { TimeRange } from '../network-reader.js';
+import type { TimeRange } from '../network-reader.ts';
 
 /** The past values of one metric at one resolution, oldest first. */
 export interface PastValues {

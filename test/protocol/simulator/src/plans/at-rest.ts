@@ -1,6 +1,6 @@
 import type { Address } from '@starling/gossip';
-import type { Plan } from '../plan.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import type { Plan } from '../plan.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
 
 /** Time until the connections have settled, seconds. */
 const settlingSeconds = 300;

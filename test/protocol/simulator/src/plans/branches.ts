@@ -1,7 +1,7 @@
 /** Two public seeds, and branches behind routers that all use the same private range (PROTOCOL 6.16 to 6.19). */
-import { BranchNetwork, neighboursOf, waysOutOf } from '../branch-network.js';
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
+import { BranchNetwork, neighboursOf, waysOutOf } from '../branch-network.ts';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
 
 const seedCount = 2;
 const maxCrossingsPerRecord = 1.25;

@@ -1,7 +1,7 @@
 import type { Address } from '@starling/gossip';
-import { addressOfJoin } from '../message-builders.js';
-import type { Plan } from '../plan.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import { addressOfJoin } from '../message-builders.ts';
+import type { Plan } from '../plan.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
 
 /** The share of nodes replaced each minute. */
 const churn = 0.01;

@@ -1,12 +1,12 @@
 /** A member tries to learn the addresses of all others (PROTOCOL 6.15). */
 import { type Address, limits } from '@starling/gossip';
-import { BranchNetwork } from '../branch-network.js';
-import { addressOfJoin, buildBranch, buildJoin } from '../message-builders.js';
-import type { Plan } from '../plan.js';
-import { isPrivate } from '../routers.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { formFromSeeds, startAndSample } from './joining.js';
+import { BranchNetwork } from '../branch-network.ts';
+import { addressOfJoin, buildBranch, buildJoin } from '../message-builders.ts';
+import type { Plan } from '../plan.ts';
+import { isPrivate } from '../routers.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { formFromSeeds, startAndSample } from './joining.ts';
 
 const settlingSeconds = 20;
 const askEveryMs = 60_000 / limits.maxJoinsPerMinute;

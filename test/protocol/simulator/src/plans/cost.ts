@@ -1,6 +1,6 @@
-import { startNetwork } from '../distant-nodes.js';
-import type { Plan } from '../plan.js';
-import { RelayStatistics } from '../relay-statistics.js';
+import { startNetwork } from '../distant-nodes.ts';
+import type { Plan } from '../plan.ts';
+import { RelayStatistics } from '../relay-statistics.ts';
 
 /** The cost of a node, whatever the size of the network. */
 const maxBytesPerSecond = 60_000;

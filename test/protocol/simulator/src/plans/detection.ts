@@ -1,5 +1,5 @@
-import { startNetwork } from '../distant-nodes.js';
-import type { Plan } from '../plan.js';
+import { startNetwork } from '../distant-nodes.ts';
+import type { Plan } from '../plan.ts';
 
 const maxCrashes = 5;
 const everySeconds = 15;

@@ -1,8 +1,8 @@
-import { BranchNetwork, peersOf } from '../branch-network.js';
-import type { Plan } from '../plan.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { isHonest } from '../views.js';
-import type { World } from '../world.js';
+import { BranchNetwork, peersOf } from '../branch-network.ts';
+import type { Plan } from '../plan.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { isHonest } from '../views.ts';
+import type { World } from '../world.ts';
 
 const attackerCount = 16;
 const settlingSeconds = 60;

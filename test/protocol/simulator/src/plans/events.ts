@@ -1,9 +1,9 @@
 /** Three programs broadcast through faults that must cost no event, and then through faults that may cause gaps (PROTOCOL 7.16). */
-import { partitionNetwork, restart } from '../faults.js';
-import type { Plan } from '../plan.js';
-import { Programs } from '../programs.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import { partitionNetwork, restart } from '../faults.ts';
+import type { Plan } from '../plan.ts';
+import { Programs } from '../programs.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
 
 /** Every node gets every event, so the senders of a large network are slower, which shortens the run. */
 const eventsPerSecondAmong = (nodes: number): number => (nodes > 500 ? 5 : 20);

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../plan.ts';
 
 /** Survivors must agree within so many seconds after the crash is detected. */
 const agreedAfterDetectionSeconds = 10;

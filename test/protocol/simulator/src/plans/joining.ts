@@ -1,8 +1,8 @@
 /** How fast nodes find their peers when they know only the seeds, and so depend on joins (PROTOCOL 6.6, 6.15). */
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { zoneOf } from './zones.js';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { zoneOf } from './zones.ts';
 
 const seedCount = 3;
 const startSeconds = 5;

@@ -1,10 +1,10 @@
 /** What a newcomer believes about members that it has not heard itself (PROTOCOL 8.22). */
 import { decodeMessage, encodeMessage, type MemberState } from '@starling/gossip';
-import { type Attack, createAttack } from '../attacks.js';
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { startAndSample } from './joining.js';
+import { type Attack, createAttack } from '../attacks.ts';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { startAndSample } from './joining.ts';
 
 /** After this time without an event, the members promise their next sample only within 72 s. */
 const calmSeconds = 130;

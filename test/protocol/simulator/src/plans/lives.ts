@@ -3,10 +3,10 @@
  * each act, the network has a moment to mend itself, but often too little before the next act begins.
  */
 import { type Address, limits } from '@starling/gossip';
-import { healNetwork, partitionNetwork } from '../faults.js';
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import { healNetwork, partitionNetwork } from '../faults.ts';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
 
 /** A node with enough peers dials one absent peer a minute, so the parts of a network may need minutes to meet. */
 const healingRounds = 600;

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../plan.ts';
 
 /**
  * A lost sample is recovered by an announcement or superseded by the next. Two or three late samples in a row are rare, but

@@ -1,5 +1,5 @@
-import { attackNames } from '../attacks.js';
-import type { Plan } from '../plan.js';
+import { attackNames } from '../attacks.ts';
+import type { Plan } from '../plan.ts';
 
 export const malicious: Plan = {
   name: 'malicious',

@@ -1,9 +1,9 @@
 import { limits } from '@starling/gossip';
-import { credentialRecord, descriptorRecord, gauges, signedBundle } from '../bundles.js';
-import { isRepair, buildPush } from '../message-builders.js';
-import type { Plan } from '../plan.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import type { Run } from '../run.js';
+import { credentialRecord, descriptorRecord, gauges, signedBundle } from '../bundles.ts';
+import { isRepair, buildPush } from '../message-builders.ts';
+import type { Plan } from '../plan.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { Run } from '../run.ts';
 
 /** Nodes that store the records; the origins themselves do not run. */
 const holders = 24;

@@ -1,5 +1,5 @@
-import { partitionNetwork } from '../faults.js';
-import type { Plan } from '../plan.js';
+import { partitionNetwork } from '../faults.ts';
+import type { Plan } from '../plan.ts';
 
 /** All nodes must agree within so many anti-entropy rounds after the partition. */
 const maxRounds = 2;

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../plan.ts';
 
 const pauseMs = 5_000;
 const everySeconds = 15;

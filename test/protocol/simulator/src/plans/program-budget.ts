@@ -1,10 +1,10 @@
 /** What programs cost each member: when all of them send as fast as they may, and when one ignores its turns (PROTOCOL 5.15). */
 import { type EngineEvent, type Input, kinds, limits } from '@starling/gossip';
-import type { Plan } from '../plan.js';
-import { Programs } from '../programs.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import type { Watcher } from '../watcher.js';
+import type { Plan } from '../plan.ts';
+import { Programs } from '../programs.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { Watcher } from '../watcher.ts';
 
 /** The manual states these costs. They include all other traffic, announcements, and bundles that arrive twice. */
 const maxBytesPerSecond = 1.5 * limits.programBytesPerSecond;

@@ -8,11 +8,11 @@ import {
   type Question,
   signingInputOfExchange,
 } from '@starling/gossip';
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { clusterTag } from '../toy-crypto.js';
-import type { Watcher } from '../watcher.js';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { clusterTag } from '../toy-crypto.ts';
+import type { Watcher } from '../watcher.ts';
 
 /** A day of nine lines. The first byte of a question asks for an answer of that many kilobytes. */
 const chartKilobytes = 5;

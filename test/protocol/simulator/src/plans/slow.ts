@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../plan.ts';
 
 /**
  * At least ten times what a message and a signature check take, milliseconds: together 0.35 ms

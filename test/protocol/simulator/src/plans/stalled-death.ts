@@ -1,7 +1,7 @@
 /** A node dies while all nodes keep stalling (PROTOCOL 8.4). */
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
 
 /** Until the nodes are idle. */
 const settlingSeconds = 90;

@@ -1,9 +1,9 @@
-import { clone, partitionNetwork, diskFates, healNetwork, restart } from '../faults.js';
-import { attackNames } from '../attacks.js';
-import type { LinkFaults } from '../link-faults.js';
-import type { Plan } from '../plan.js';
-import type { Run } from '../run.js';
-import { isHonest } from '../views.js';
+import { clone, partitionNetwork, diskFates, healNetwork, restart } from '../faults.ts';
+import { attackNames } from '../attacks.ts';
+import type { LinkFaults } from '../link-faults.ts';
+import type { Plan } from '../plan.ts';
+import type { Run } from '../run.ts';
+import { isHonest } from '../views.ts';
 
 /** All nodes must agree within so many rounds after the faults have ended. */
 const healingRounds = 60;

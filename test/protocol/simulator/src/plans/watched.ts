@@ -1,5 +1,5 @@
 import { limits } from '@starling/gossip';
-import type { Plan } from '../plan.js';
+import type { Plan } from '../plan.ts';
 
 const watched = 5;
 const countedSeconds = 10;

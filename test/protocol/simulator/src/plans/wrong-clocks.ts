@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../plan.ts';
 
 const dayMs = 86_400_000;
 

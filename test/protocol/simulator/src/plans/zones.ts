@@ -1,7 +1,7 @@
-import { partitionNetwork } from '../faults.js';
-import type { Plan } from '../plan.js';
-import { Run } from '../run.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import { partitionNetwork } from '../faults.ts';
+import type { Plan } from '../plan.ts';
+import { Run } from '../run.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
 
 /** One entry for each tenth of the nodes. */
 const zoneNames = ['a', 'a', 'a', 'a', 'b', 'b', 'b', 'c', 'c', 'd'] as const;

@@ -1,9 +1,9 @@
 /** Sends alerts to Alertmanager's API v2. Labels identify an alert there, so all nodes must set the same labels. */
 import { describeFinding, incidentLabelOf, linesOfRow } from '@starling/contract';
-import { alertNameOf } from '../alert-name.js';
-import { linkOf, type MessageContext, type MessageItem, rowsOf, sentenceOf } from '../message.js';
-import { present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { alertNameOf } from '../alert-name.ts';
+import { linkOf, type MessageContext, type MessageItem, rowsOf, sentenceOf } from '../message.ts';
+import { present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 const alertsPath = '/api/v2/alerts';
 /** Alertmanager resolves an alert after this time, unless Starling sends the alert again. */

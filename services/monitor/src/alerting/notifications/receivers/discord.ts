@@ -1,8 +1,8 @@
 /**
  * Sends notifications to a Discord webhook, which accepts 2,000 characters of Markdown and about 30 messages a minute.
  */
-import { asMarkdownCode, chatTextOf, present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { asMarkdownCode, chatTextOf, present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 const suppressEmbeds = 4;
 const componentTypes = { actionRow: 1, button: 2 } as const;

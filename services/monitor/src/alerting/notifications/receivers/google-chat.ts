@@ -1,6 +1,6 @@
 /** Sends notifications to a Google Chat webhook, which rejects unknown fields and accepts one message a second. */
-import { asMarkdownCode, chatTextOf, present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { asMarkdownCode, chatTextOf, present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 export const googleChat: Receiver = {
   type: 'googlechat',

@@ -1,6 +1,6 @@
 /** Sends notifications to a Gotify server. No escaping is needed, since its clients show plain text by default. */
-import { bodyLinesOf, footerOf, plainLinkOf, present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { bodyLinesOf, footerOf, plainLinkOf, present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 /** Gotify's priorities: its Android app makes a sound from priority 4 on, and interrupts from priority 8 on. */
 const priorities = { critical: 8, warning: 5, resolved: 2 } as const;

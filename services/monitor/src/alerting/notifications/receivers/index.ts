@@ -1,14 +1,14 @@
 /** The list of supported notification services, one line each. */
-export { alertmanager } from './alertmanager.js';
-export { discord } from './discord.js';
-export { googleChat } from './google-chat.js';
-export { gotify } from './gotify.js';
-export { mail } from './mail.js';
-export { mattermost } from './mattermost.js';
-export { ntfy } from './ntfy.js';
-export { pagerDuty } from './pagerduty.js';
-export { pushover } from './pushover.js';
-export { slack } from './slack.js';
-export { teams } from './teams.js';
-export { telegram } from './telegram.js';
-export { webhook } from './webhook.js';
+export { alertmanager } from './alertmanager.ts';
+export { discord } from './discord.ts';
+export { googleChat } from './google-chat.ts';
+export { gotify } from './gotify.ts';
+export { mail } from './mail.ts';
+export { mattermost } from './mattermost.ts';
+export { ntfy } from './ntfy.ts';
+export { pagerDuty } from './pagerduty.ts';
+export { pushover } from './pushover.ts';
+export { slack } from './slack.ts';
+export { teams } from './teams.ts';
+export { telegram } from './telegram.ts';
+export { webhook } from './webhook.ts';

@@ -3,11 +3,11 @@
  * joins the first mail's thread even if another node sends it.
  */
 import { createHash } from 'node:crypto';
-import { readMailAddress } from '../mail-address.js';
-import { maxNamedProblems, type MessageContext, type MessageItem, type Notification } from '../message.js';
-import { bodyLinesOf, plainLinkOf, present } from '../presentation.js';
-import type { Receiver } from '../receiver.js';
-import { problemIdOf } from '../told-counts.js';
+import { readMailAddress } from '../mail-address.ts';
+import { maxNamedProblems, type MessageContext, type MessageItem, type Notification } from '../message.ts';
+import { bodyLinesOf, plainLinkOf, present } from '../presentation.ts';
+import type { Receiver } from '../receiver.ts';
+import { problemIdOf } from '../told-counts.ts';
 
 export const mail: Receiver = {
   type: 'mail',

@@ -1,7 +1,7 @@
 /** Sends notifications to a Mattermost webhook, as Markdown. Servers before version 5 accept only 4,000 characters. */
-import { escapeEntities } from '../message.js';
-import { asMarkdownCode, type ChatFormat, chatTextOf, present, withoutMentions } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { escapeEntities } from '../message.ts';
+import { asMarkdownCode, type ChatFormat, chatTextOf, present, withoutMentions } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 /** A button of Mattermost calls a server and cannot open a page, so the message has links. */
 const format: ChatFormat = {

@@ -1,8 +1,8 @@
 /**
  * Sends notifications to an ntfy topic. ntfy turns over 4,096 bytes into an attachment, and allows one request in 5 s.
  */
-import { bodyLinesOf, present } from '../presentation.js';
-import type { Receiver } from '../receiver.js';
+import { bodyLinesOf, present } from '../presentation.ts';
+import type { Receiver } from '../receiver.ts';
 
 /**
  * For each ntfy header, the query parameters with the same effect. If the user's URL has such a parameter, the header

@@ -3,11 +3,11 @@
  * alert's severity rises, so a warning that becomes critical is replaced by a new alert. Only the cause of an
  * incident has an alert.
  */
-import { type MessageContext, type MessageItem, rowsOf, sentenceOf, severityOf } from '../message.js';
-import { present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
-import type { ReceiverRequest } from '../../../core/feature/receiver-transport.js';
-import { keyOf } from '../told-counts.js';
+import { type MessageContext, type MessageItem, rowsOf, sentenceOf, severityOf } from '../message.ts';
+import { present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
+import type { ReceiverRequest } from '../../../core/feature/receiver-transport.ts';
+import { keyOf } from '../told-counts.ts';
 
 const maxSummaryCharacters = 1_024;
 

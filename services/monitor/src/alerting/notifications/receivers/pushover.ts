@@ -1,7 +1,7 @@
 /** Sends notifications to Pushover, which accepts 1,024 characters and asks clients to wait 5 s before a retry. */
-import { escapeEntities } from '../message.js';
-import { bodyLinesOf, present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { escapeEntities } from '../message.ts';
+import { bodyLinesOf, present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 /** Pushover's priority 1 bypasses the user's quiet hours, and -1 makes no sound. */
 const priorities = { critical: 1, warning: 0, resolved: -1 } as const;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../../../../test/support/findings.js';
-import { imitatedTypes, imitateReceivers } from '../../../../../../test/support/receiver-imitations.js';
-import { readSink, receivers } from '../addresses.js';
-import { HttpClient } from '../http-client.js';
-import type { Notification, MessageItem } from '../message.js';
-import { alertmanager, ntfy, webhook } from './index.js';
+import { findingOf } from '../../../../../../test/support/findings.ts';
+import { imitatedTypes, imitateReceivers } from '../../../../../../test/support/receiver-imitations.ts';
+import { readSink, receivers } from '../addresses.ts';
+import { HttpClient } from '../http-client.ts';
+import type { Notification, MessageItem } from '../message.ts';
+import { alertmanager, ntfy, webhook } from './index.ts';
 
 const node = 'ab'.repeat(32);
 const now = new Date('2026-12-18T15:00:00Z');

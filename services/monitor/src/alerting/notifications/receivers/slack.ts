@@ -2,9 +2,9 @@
  * Sends notifications to a Slack webhook, which accepts one message a second, splits texts over 4,000 characters, and
  * takes 3,000 characters in a section.
  */
-import { escapeEntities, linesOf } from '../message.js';
-import { bodyLinesOf, footerOf, plainLinkOf, present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { escapeEntities, linesOf } from '../message.ts';
+import { bodyLinesOf, footerOf, plainLinkOf, present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 export const slack: Receiver = {
   type: 'slack',

@@ -2,8 +2,8 @@
  * Sends notifications to a Microsoft Teams workflow. Teams answers 202 to any JSON, but shows only Adaptive Cards of up
  * to 28 KB.
  */
-import { bodyLinesOf, footerOf, present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { bodyLinesOf, footerOf, present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 const colors = { critical: 'attention', warning: 'warning', resolved: 'good' } as const;
 

@@ -1,8 +1,8 @@
 /**
  * Sends notifications through Telegram's Bot API, which accepts 4,096 characters, and 20 messages a minute in a group.
  */
-import { chatTextOf, present, withoutMentions } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { chatTextOf, present, withoutMentions } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 export const telegram: Receiver = {
   type: 'telegram',

@@ -2,9 +2,9 @@
  * Sends notifications to a generic JSON webhook. The field `text` is escaped, because many chats interpret it as Slack
  * does.
  */
-import { escapeEntities, isVictim, linesOf, linkOf, type MessageItem, severityOf } from '../message.js';
-import { present } from '../presentation.js';
-import { jsonRequest, type Receiver } from '../receiver.js';
+import { escapeEntities, isVictim, linesOf, linkOf, type MessageItem, severityOf } from '../message.ts';
+import { present } from '../presentation.ts';
+import { jsonRequest, type Receiver } from '../receiver.ts';
 
 const maxFindings = 100;
 

@@ -1,11 +1,11 @@
 /** The section `checks` of the policy. check-definition.ts parses one check. */
 import { isLoopbackName } from '@starling/contract';
-import { type checkFields, doubtsAboutCheck, readCheck, type ServiceCheck } from '../check-definition.js';
-import { InvalidValue } from '../document.js';
-import { maxChecks } from '../limits.js';
-import { needsSchema } from '../needs.js';
-import { flag, on, oneOrList, scalar, text } from '../schema-parts.js';
-import type { PolicySection } from '../section.js';
+import { type checkFields, doubtsAboutCheck, readCheck, type ServiceCheck } from '../check-definition.ts';
+import { InvalidValue } from '../document.ts';
+import { maxChecks } from '../limits.ts';
+import { needsSchema } from '../needs.ts';
+import { flag, on, oneOrList, scalar, text } from '../schema-parts.ts';
+import type { PolicySection } from '../section.ts';
 
 const url = {
   type: 'string',

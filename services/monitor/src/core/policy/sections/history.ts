@@ -1,6 +1,6 @@
 /** The section `history` of the policy: the names of the custom metrics that get a month and a year of history. */
-import { InvalidValue, itemsOf, textOf } from '../document.js';
-import type { PolicySection } from '../section.js';
+import { InvalidValue, itemsOf, textOf } from '../document.ts';
+import type { PolicySection } from '../section.ts';
 
 const maxHistoryMetrics = 16;
 

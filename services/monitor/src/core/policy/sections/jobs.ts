@@ -1,7 +1,7 @@
 /** The section `jobs` of the policy, which says what the commands under `starling job` need. */
-import { fieldsOf, InvalidValue } from '../document.js';
-import { type DeclaredNeed, needsSchema, readNeeds } from '../needs.js';
-import type { PolicySection } from '../section.js';
+import { fieldsOf, InvalidValue } from '../document.ts';
+import { type DeclaredNeed, needsSchema, readNeeds } from '../needs.ts';
+import type { PolicySection } from '../section.ts';
 
 export interface DeclaredJob {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The section `missing` of the policy, which delays the message about a missing machine. */
 import { readDuration } from '@starling/runtime';
-import { fieldsOf, InvalidValue, textOf } from '../document.js';
-import type { PolicySection } from '../section.js';
+import { fieldsOf, InvalidValue, textOf } from '../document.ts';
+import type { PolicySection } from '../section.ts';
 
 const readDelay = readDuration(0, 3_600_000);
 

@@ -1,10 +1,10 @@
 /** The section `mutes` of the policy: silences without an end, each for some kinds of findings. */
 import { maxMuteReasonLength, type Mute } from '@starling/contract';
-import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf, textsOf } from '../document.js';
-import { rejectOwnerFields } from '../owner-selector.js';
-import { on, oneOrList, scalar, text } from '../schema-parts.js';
-import type { PolicySection } from '../section.js';
-import { readSelector } from '../selector.js';
+import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf, textsOf } from '../document.ts';
+import { rejectOwnerFields } from '../owner-selector.ts';
+import { on, oneOrList, scalar, text } from '../schema-parts.ts';
+import type { PolicySection } from '../section.ts';
+import { readSelector } from '../selector.ts';
 
 const maxMutes = 200;
 const example = '{ "rule": "overloaded", "machine": "db-1" }';

@@ -1,12 +1,12 @@
 /** The section `routes` of the policy, which says which incidents a receiver gets. Other receivers get all incidents. */
 import type { Finding } from '@starling/contract';
 import { formatDuration, readDuration } from '@starling/runtime';
-import type { FaultClass } from '../../findings/finding-kind.js';
-import { maxReceivers, receiverNamePattern } from '../../../records/notification-records.js';
-import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf, textsOf } from '../document.js';
-import { rejectOwnerFields } from '../owner-selector.js';
-import type { PolicySection } from '../section.js';
-import { describeSelector, type NodeSelector, readSelector } from '../selector.js';
+import type { FaultClass } from '../../findings/finding-kind.ts';
+import { maxReceivers, receiverNamePattern } from '../../../records/notification-records.ts';
+import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf, textsOf } from '../document.ts';
+import { rejectOwnerFields } from '../owner-selector.ts';
+import type { PolicySection } from '../section.ts';
+import { describeSelector, type NodeSelector, readSelector } from '../selector.ts';
 
 /** An incident matches a route if its cause or one of its victims matches every filter. An empty filter matches all. */
 export interface Route {

@@ -1,10 +1,10 @@
 /** The section `rules` of the policy, which changes the default rules and adds new rules. */
-import { readRule } from '../../rules/rules-file.js';
-import { defaultRules, measures, type Rule } from '../../rules/rules.js';
-import { type DocumentNode, fieldsOf, InvalidValue, itemsOf } from '../document.js';
-import { flag, on, oneOrList, patterns, text } from '../schema-parts.js';
-import type { PolicyReport, PolicySection } from '../section.js';
-import { type NodeSelector, readSelector } from '../selector.js';
+import { readRule } from '../../rules/rules-file.ts';
+import { defaultRules, measures, type Rule } from '../../rules/rules.ts';
+import { type DocumentNode, fieldsOf, InvalidValue, itemsOf } from '../document.ts';
+import { flag, on, oneOrList, patterns, text } from '../schema-parts.ts';
+import type { PolicyReport, PolicySection } from '../section.ts';
+import { type NodeSelector, readSelector } from '../selector.ts';
 
 /**
  * One override of a rule in the policy, for the nodes that `on` selects. Several overrides of a rule apply in order.

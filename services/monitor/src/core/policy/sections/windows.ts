@@ -1,8 +1,8 @@
 /** The section `windows` of the policy: maintenance windows, which are silences that return every week. */
-import { type DocumentNode, InvalidValue, knownFieldsOf, textOf, textsOf } from '../document.js';
-import { rejectOwnerFields } from '../owner-selector.js';
-import type { PolicySection } from '../section.js';
-import { type NodeSelector, readSelector } from '../selector.js';
+import { type DocumentNode, InvalidValue, knownFieldsOf, textOf, textsOf } from '../document.ts';
+import { rejectOwnerFields } from '../owner-selector.ts';
+import type { PolicySection } from '../section.ts';
+import { type NodeSelector, readSelector } from '../selector.ts';
 
 export interface MaintenanceWindow {
   readonly name: string;

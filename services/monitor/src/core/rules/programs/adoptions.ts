@@ -2,8 +2,8 @@
 import { isProgram, type NodeStatus } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { derived } from '@starling/telemetry/records/derived';
-import type { FinderView } from '../../findings/finder.js';
-import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.js';
+import type { FinderView } from '../../findings/finder.ts';
+import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.ts';
 
 export interface Adoption {
   readonly node: NodeStatus;

@@ -1,9 +1,9 @@
 /** Shows the conditions that nodes have found for programs as findings of these programs. */
 import { isReplica, type NodeStatus } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../findings/finder.js';
-import { findingsOfConditions } from '../findings.js';
-import { adoptionsOf } from './adoptions.js';
-import type { ProgramEntry } from './record.js';
+import type { FinderView, FindingDraft } from '../../findings/finder.ts';
+import { findingsOfConditions } from '../findings.ts';
+import { adoptionsOf } from './adoptions.ts';
+import type { ProgramEntry } from './record.ts';
 
 export function programFindings(view: FinderView): FindingDraft[] {
   const adoptions = adoptionsOf(view);

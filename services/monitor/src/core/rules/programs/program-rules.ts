@@ -17,11 +17,11 @@ import { decodeStored, type State, type StateDeclaration, stored } from '@starli
 import { isPresent } from '@starling/telemetry/members/find-node';
 import { encodeWithin } from '@starling/telemetry/records/shrinking';
 import { programLabel, type SeriesReading } from '@starling/telemetry/series/series';
-import type { FeatureContext } from '../../feature/feature.js';
-import type { Needs } from '../../feature/needs.js';
-import { type Adoption, adoptionsOf, closestNode, outranks } from './adoptions.js';
-import { ProgramEvaluation } from './evaluation.js';
-import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.js';
+import type { FeatureContext } from '../../feature/feature.ts';
+import type { Needs } from '../../feature/needs.ts';
+import { type Adoption, adoptionsOf, closestNode, outranks } from './adoptions.ts';
+import { ProgramEvaluation } from './evaluation.ts';
+import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.ts';
 
 export const programsFile: StateDeclaration<readonly ProgramEntry[], { readonly record: string }> = {
   name: 'program-conditions.json',

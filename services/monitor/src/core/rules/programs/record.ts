@@ -4,8 +4,8 @@ import { type Condition, conditionsKind } from '@starling/telemetry/records/cond
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
-import { type ConditionFacts, conditionFactsKind } from '../facts.js';
-import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.js';
+import { type ConditionFacts, conditionFactsKind } from '../facts.ts';
+import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.ts';
 
 /** One program, as its evaluating node sees it. The three lists are the records that a node has about its own machine. */
 export interface ProgramEntry {

@@ -1,12 +1,12 @@
 /** The edges between the containers of one machine. The ports of containers can repeat, so such an edge leads to a unit. */
 import type { NodeId } from '@starling/gossip/format';
-import { type GraphSource, type Need, subjectId } from '../../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../../core/findings/finder.js';
+import { type GraphSource, type Need, subjectId } from '../../../core/causes/subject.ts';
+import type { FinderView, FindingDraft } from '../../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { containerStatesKind } from '../../../records/container-states.js';
+import { containerStatesKind } from '../../../records/container-states.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { portField } from '../../../records/served-ports.js';
+import { portField } from '../../../records/served-ports.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** `interrupted`: one end does not run. `gone`: the server does not run, and no engine has told how it ended. */

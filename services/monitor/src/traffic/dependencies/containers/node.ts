@@ -6,12 +6,12 @@
  *
  *     shop/proxy → shop/web → shop/db
  */
-import type { Feature, FeatureContext } from '../../../core/feature/feature.js';
-import { NamespaceOwners } from '../namespaces.js';
-import { namespaceEdgesFile } from '../stored.js';
-import type { Watcher } from '../watcher.js';
-import { containerLinkGraph, goneContainers } from './links.js';
-import type { ContainerSource } from './source.js';
+import type { Feature, FeatureContext } from '../../../core/feature/feature.ts';
+import { NamespaceOwners } from '../namespaces.ts';
+import { namespaceEdgesFile } from '../stored.ts';
+import type { Watcher } from '../watcher.ts';
+import { containerLinkGraph, goneContainers } from './links.ts';
+import type { ContainerSource } from './source.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
 /** Every node reads the links, also a node that learns nothing itself. */

@@ -3,17 +3,17 @@
  * without any right. A server is either another container, known by its unit, or an address that never leaves this node.
  */
 import type { NodeId } from '@starling/gossip/format';
-import type { ShortCall } from '../../../records/kubernetes/pod-edges.js';
+import type { ShortCall } from '../../../records/kubernetes/pod-edges.ts';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import type { Namespace } from '@starling/telemetry/machine/network-namespaces';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
-import { tagOf } from '../../../records/served-ports.js';
-import { unixPort } from '../../common/service-reports.js';
-import type { ServerState } from '../edges.js';
-import type { NamespaceSource, OwnerEdges } from '../namespaces.js';
-import { byUrgency, isFailing, type Use } from '../../../records/used-ports.js';
-import type { ContainerLink } from './links.js';
+import { tagOf } from '../../../records/served-ports.ts';
+import { unixPort } from '../../common/service-reports.ts';
+import type { ServerState } from '../edges.ts';
+import type { NamespaceSource, OwnerEdges } from '../namespaces.ts';
+import { byUrgency, isFailing, type Use } from '../../../records/used-ports.ts';
+import type { ContainerLink } from './links.ts';
 
 export interface Servers {
   nodeAt(address: string): NodeId | null;

@@ -4,8 +4,8 @@
  */
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import type { Files } from '@starling/telemetry/machine/files';
-import { literalPathOf, shortestPaths } from '../names.js';
-import type { Alias } from './configuration.js';
+import { literalPathOf, shortestPaths } from '../names.ts';
+import type { Alias } from './configuration.ts';
 
 const maxFolders = 100;
 

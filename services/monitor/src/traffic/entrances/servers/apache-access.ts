@@ -1,7 +1,7 @@
 /** Reads whom a site of Apache admits (https://httpd.apache.org/docs/2.4/howto/access.html). */
-import { requestPathOf, splitPattern } from '../names.js';
-import { type AccessRule, admitOnly, admitsEverybody, type PathAccess, refuse, unknownRefusal } from './access.js';
-import { type Alias, argsOf, type Directive, type ServerRoute } from './configuration.js';
+import { requestPathOf, splitPattern } from '../names.ts';
+import { type AccessRule, admitOnly, admitsEverybody, type PathAccess, refuse, unknownRefusal } from './access.ts';
+import { type Alias, argsOf, type Directive, type ServerRoute } from './configuration.ts';
 
 /**
  * Apache applies the sections for folders to the paths that it serves from files, the sections `Proxy` to the paths that it

@@ -1,6 +1,6 @@
 /** Reads the sites of Apache (https://httpd.apache.org/docs/2.4/configuring.html). */
 import { posix } from 'node:path';
-import { apacheAccess } from './apache-access.js';
+import { apacheAccess } from './apache-access.ts';
 import {
   type Alias,
   argsOf,
@@ -16,7 +16,7 @@ import {
   type ServerSite,
   splitAddress,
   unquote,
-} from './configuration.js';
+} from './configuration.ts';
 
 const wordPattern = /"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g;
 const conditions: readonly string[] = ['ifmodule', 'ifdefine', 'ifversion', 'iffile', 'ifdirective', 'ifsection'];

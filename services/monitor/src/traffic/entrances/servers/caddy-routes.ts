@@ -1,6 +1,6 @@
 /** Follows the matchers of a site of Caddy to its backends and access rules (https://caddyserver.com/docs/caddyfile/matchers). */
-import { type AccessRule, admitOnly, type PathAccess, refuse, unknownRefusal } from './access.js';
-import { backendOf, type Directive, flatten, type ServerRoute, type ServerSite } from './configuration.js';
+import { type AccessRule, admitOnly, type PathAccess, refuse, unknownRefusal } from './access.ts';
+import { backendOf, type Directive, flatten, type ServerRoute, type ServerSite } from './configuration.ts';
 
 type Handling = Required<Pick<ServerSite, 'routes' | 'access'>>;
 /** The kind of a test and its values, such as `path /api/*` or `not remote_ip 10.0.0.0/8`. */

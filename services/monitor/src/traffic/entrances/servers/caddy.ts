@@ -1,6 +1,6 @@
 /** Reads the sites of a Caddyfile (https://caddyserver.com/docs/caddyfile/concepts). */
 import { posix } from 'node:path';
-import { handlingOf } from './caddy-routes.js';
+import { handlingOf } from './caddy-routes.ts';
 import {
   type ConfigurationFiles,
   type Directive,
@@ -11,7 +11,7 @@ import {
   type ServerSite,
   splitAddress,
   unquote,
-} from './configuration.js';
+} from './configuration.ts';
 
 /** Matches a comment, a quoted text, the end of a line or a word. A brace is a delimiter only if it stands alone. */
 const tokenPattern = /#.*|"(?:[^"\\]|\\[^])*"|`[^`]*`|\n|\S+/g;

@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import type { Files } from '@starling/telemetry/machine/files';
-import { requestPathOf, splitPattern } from '../names.js';
-import type { PathAccess } from './access.js';
+import { requestPathOf, splitPattern } from '../names.ts';
+import type { PathAccess } from './access.ts';
 
 export interface Listen {
   readonly port: number;

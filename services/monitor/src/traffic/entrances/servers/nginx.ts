@@ -1,6 +1,6 @@
 /** Reads the sites of nginx (https://nginx.org/en/docs/http/ngx_http_core_module.html). */
 import { posix } from 'node:path';
-import { type AccessRule, type PathAccess, unknownRefusal } from './access.js';
+import { type AccessRule, type PathAccess, unknownRefusal } from './access.ts';
 import {
   argsOf,
   backendOf,
@@ -14,7 +14,7 @@ import {
   type ServerSite,
   splitAddress,
   unquote,
-} from './configuration.js';
+} from './configuration.ts';
 
 /** Matches a comment, a quoted text, a delimiter or a word. A word may contain a variable such as `${host}`. */
 const tokenPattern = /#.*|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|[{};]|(?:\$\{\w+\}|\\.|[^\s{};])+/g;

@@ -3,13 +3,13 @@ import { isIP } from 'node:net';
 import { groupBy } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
 import { isLoopback } from '@starling/telemetry/machine/connections';
-import type { UnwatchedReason, UnwatchedSite } from '../../../records/entrances/record.js';
-import { type LocalDeclaration, type LocalSites, portDeclaration, type SiteSockets } from '../containers.js';
-import { entranceNameOf, isChallenge, literalPathOf, requestHostOf, shortestPaths } from '../names.js';
-import { isUsualWebPort } from '../published-ports.js';
-import { isLocalOnly, isReserved, rulesFor } from './access.js';
-import { type Alias, type Listen, type ServerSite, splitAddress } from './configuration.js';
-import type { WebServer } from './web-servers.js';
+import type { UnwatchedReason, UnwatchedSite } from '../../../records/entrances/record.ts';
+import { type LocalDeclaration, type LocalSites, portDeclaration, type SiteSockets } from '../containers.ts';
+import { entranceNameOf, isChallenge, literalPathOf, requestHostOf, shortestPaths } from '../names.ts';
+import { isUsualWebPort } from '../published-ports.ts';
+import { isLocalOnly, isReserved, rulesFor } from './access.ts';
+import { type Alias, type Listen, type ServerSite, splitAddress } from './configuration.ts';
+import type { WebServer } from './web-servers.ts';
 
 export interface ServerSurroundings {
   readonly machine: string;

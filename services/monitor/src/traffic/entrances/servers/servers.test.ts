@@ -1,6 +1,6 @@
 /** The configurations have the shapes that Debian's packages, Certbot and the manuals of the servers give them. */
 import { describe, expect, it } from 'vitest';
-import { openMachineEntrances } from '../machine.fixture.js';
+import { openMachineEntrances } from '../machine.fixture.ts';
 
 const portsOf = (unit: string) => ({ 80: unit, 443: unit, 8_443: unit });
 

@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
 import type { Files } from '@starling/telemetry/machine/files';
 import { processesIn } from '@starling/telemetry/machine/processes';
-import { readApache } from './apache.js';
-import { readCaddy } from './caddy.js';
-import { ConfigurationFiles, type ServerConfiguration, type ServerSite } from './configuration.js';
-import { readNginx } from './nginx.js';
+import { readApache } from './apache.ts';
+import { readCaddy } from './caddy.ts';
+import { ConfigurationFiles, type ServerConfiguration, type ServerSite } from './configuration.ts';
+import { readNginx } from './nginx.ts';
 
 interface ServerKind {
   /** The name of the server's systemd unit and of its program. */
