@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   selector:
     matchLabels:
@@ -36,7 +36,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   selector:
     matchLabels:
@@ -60,7 +60,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   groups:
     - name: "starling.starling"
@@ -1359,7 +1359,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
     grafana_dashboard: "1"
 data:
   starling.json: |

@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 description: A full machine must still have its node, and evict it last.
 # The highest value below the classes of Kubernetes itself, which some providers reserve by a quota.
 value: 1000000000
@@ -32,7 +32,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   hard: {pods: "100k"}
   scopeSelector:
@@ -49,7 +49,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
 ---
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 data:
   policy: "{}"
 ---
@@ -78,7 +78,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 data:
   targets: "*=https://starling-gossip.starling.svc.cluster.local:9741"
 ---
@@ -91,7 +91,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 rules:
   # Zone and pool of the own machine. Three nodes also watch which machines exist, are being removed or are not ready.
   - apiGroups: [""]
@@ -171,7 +171,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -191,7 +191,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 rules:
   - apiGroups: [cert-manager.io]
     resources: [certificaterequests]
@@ -216,7 +216,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 rules:
   # On how many machines a node should run.
   - apiGroups: [apps]
@@ -238,7 +238,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -258,7 +258,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -279,7 +279,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   clusterIP: None
   # Nodes must find each other before they are ready.
@@ -304,7 +304,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   ipFamilyPolicy: SingleStack
   ipFamilies: [IPv4]
@@ -328,7 +328,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   type: ClusterIP
   ipFamilyPolicy: SingleStack
@@ -353,7 +353,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   minReadySeconds: 5
   revisionHistoryLimit: 5
@@ -412,7 +412,7 @@ spec:
       initContainers:
         # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup. The files may belong to an earlier user.
         - name: identity
-          image: localhost/starling-node:0.10.0
+          image: localhost/starling-node:0.11.0
           imagePullPolicy: IfNotPresent
           command: [chown, --recursive, "64740:1000", /var/lib/starling]
           securityContext:
@@ -429,7 +429,7 @@ spec:
             - {name: identity, mountPath: /var/lib/starling}
       containers:
         - name: node
-          image: localhost/starling-node:0.10.0
+          image: localhost/starling-node:0.11.0
           imagePullPolicy: IfNotPresent
           # `kubectl describe pod` then shows the last line of a node that cannot start, which has the reason.
           terminationMessagePolicy: FallbackToLogsOnError
@@ -606,7 +606,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -650,7 +650,7 @@ spec:
               app.kubernetes.io/component: ui
       containers:
         - name: ui
-          image: localhost/starling-ui:0.10.0
+          image: localhost/starling-ui:0.11.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -744,7 +744,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   secretName: "starling-ca-a"
   isCA: true
@@ -773,7 +773,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   secretName: "starling-anchor-a"
   dnsNames: [anchor.invalid]
@@ -798,7 +798,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   secretName: "starling-ui-tls"
   uris:
@@ -825,7 +825,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   selfSigned: {}
 ---
@@ -839,7 +839,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   ca:
     secretName: "starling-ca-a"
@@ -853,7 +853,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -979,7 +979,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1044,7 +1044,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   policyName: "starling.starling-certificate-requests"
   validationActions: [Deny]
@@ -1062,7 +1062,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
+    app.kubernetes.io/version: 0.11.0
 spec:
   policyName: "starling.starling-authority"
   validationActions: [Deny]

@@ -1,4 +1,4 @@
-# Publishes the version in package.json when its tag, such as v0.10.0, is pushed. A version with a hyphen, such as
+# Publishes the version in package.json when its tag, such as v0.11.0, is pushed. A version with a hyphen, such as
 # 1.0.0-rc.1, is a pre-release, and does not move the image tag `latest`.
 # A manual start is a rehearsal: it tests and builds everything, and publishes nothing.
 name: Release

@@ -150,7 +150,7 @@ export const commandsRunElsewhere: readonly {
     lines: ["'k8s/install.sh', 'registry.invalid'"],
   },
   {
-    command: 'npm pack && npm install --global ./starling-telemetry-0.10.0.tgz',
+    command: 'npm pack && npm install --global ./starling-telemetry-0.11.0.tgz',
     file: 'test/processes/package/install.test.ts',
     lines: ["'npm', ['pack'", "install(tarball, ['--global'])"],
   },

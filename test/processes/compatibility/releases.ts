@@ -10,6 +10,7 @@ export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'
 
 /** The commit of each release, newest first. docs/reference/compatibility.md has the same table. */
 export const commits = {
+  '0.10.0': '024fd3f8',
   '0.9.0': '0ea8dc8e',
   '0.8.0': 'ac20d15d',
   '0.7.0': 'b1e539c1',
