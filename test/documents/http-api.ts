@@ -13,7 +13,10 @@ interface Route extends RouteSchema {
 }
 
 function nodeRoutes(): readonly Route[] {
-  const routes = Object.values<ApiRoute>(apiRoutes).map(({ method, path, summary, query }) => ({
+  const sorted = Object.values<ApiRoute>(apiRoutes).toSorted(
+    (a, b) => a.path.localeCompare(b.path, 'en') || a.method.localeCompare(b.method, 'en'),
+  );
+  const routes = sorted.map(({ method, path, summary, query }) => ({
     request: `${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}`,
     summary,
     querystring: { properties: query ?? {} },
