@@ -149,7 +149,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     log,
   });
   const { app, connections } = httpApp;
-  await app.register(fastifyCompress, { encodings: ['br', 'gzip'] });
+  // Requests are never inflated: a body of a few hundred bytes, which needs no token, would take seconds of CPU time.
+  await app.register(fastifyCompress, { encodings: ['br', 'gzip'], globalDecompression: false });
   addBrowserChecks(app, settings.allowedHosts, () => certificates.keyPem);
   app.addHook('onResponse', (_request, reply, done) => {
     metrics.requests.inc({ status: String(reply.statusCode) });

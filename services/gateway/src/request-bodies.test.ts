@@ -1,5 +1,7 @@
+import { createHook } from 'node:async_hooks';
+import { brotliCompressSync } from 'node:zlib';
 import { paths } from '@starling/contract';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
 const rig = useGatewayRig();
@@ -26,4 +28,15 @@ it.each([
   const answer = await post(`${paths.silences}?for=1h`, body, type);
   expect(answer).toMatchObject({ status: 400, detail: expect.stringMatching(detail) });
   expect(rig.node.requestedPaths.filter((path) => path.startsWith(paths.silences))).toEqual([]);
+});
+
+it('a compressed body is rejected without being inflated, because a few bytes can inflate to gigabytes', async () => {
+  const body = brotliCompressSync('{}');
+  let zlibStreams = 0;
+  const hook = createHook({ init: (_, type) => void (zlibStreams += Number(type === 'ZLIB')) }).enable();
+  onTestFinished(() => void hook.disable());
+  const headers = { 'content-type': 'application/json', 'content-encoding': 'br', 'accept-encoding': 'identity' };
+  const url = `http://127.0.0.1:${rig.gateway.address.port}${paths.session}`;
+  const { status } = await fetch(url, { method: 'POST', headers, body });
+  expect({ status, zlibStreams }).toEqual({ status: 400, zlibStreams: 0 });
 });
