@@ -1,44 +1,21 @@
 /** Requests to the node of a joined host, with the certificate of that host. */
 import { X509Certificate } from 'node:crypto';
-import { request as requestPlain, type RequestOptions } from 'node:http';
-import { request as requestSecure } from 'node:https';
-import { text as readAll } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { wasNeverSent } from '@starling/runtime';
 import { buildTls, CertificateError, parseCertificates, TrustedRoots } from '@starling/runtime/certificates';
 import { isFileError } from '../files.ts';
 import { CommandError, NoAnswerError } from '../usage.ts';
 import type { ClientCertificate, HostFolder } from './host-folder.ts';
+import { type MemberRequest, requestMember } from './member-request.ts';
 
 /** @throws CommandError */
-export async function requestLocalNode(
-  host: HostFolder,
-  path: string,
-  options: {
-    readonly method: string;
-    readonly headers?: Readonly<Record<string, string>>;
-    readonly signal: AbortSignal;
-  },
-): Promise<Response> {
+export async function requestLocalNode(host: HostFolder, path: string, request: MemberRequest): Promise<Response> {
   const { url, certificate } = readAccess(host);
-  const send = (connection: RequestOptions): Promise<Response> =>
-    new Promise<Response>((resolve, reject) => {
-      const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(`${url}${path}`, {
-        ...options,
-        ...connection,
-      });
-      sent.on('error', reject).on('response', (answer) => {
-        readAll(answer).then((body) => resolve(new Response(body, { status: answer.statusCode ?? 500 })), reject);
-      });
-      sent.end();
-    });
-  // Certificates name no hosts. Only a member of the network has one under these roots.
-  const tls = { ...certificate, checkServerIdentity: (): undefined => undefined };
   try {
-    return await send(tls as RequestOptions).catch(async (error: NodeJS.ErrnoException) => {
+    return await requestMember(`${url}${path}`, request, certificate).catch(async (error: NodeJS.ErrnoException) => {
       if (error.code !== 'CERT_HAS_EXPIRED') throw error;
-      const socket = await connectToExpiredNode(new URL(url), certificate, options.signal);
-      return send({ createConnection: () => socket });
+      const socket = await connectToExpiredNode(new URL(url), certificate, request.signal);
+      return requestMember(`${url}${path}`, request, socket);
     });
   } catch (error) {
     throw new (wasNeverSent(error) ? CommandError : NoAnswerError)(

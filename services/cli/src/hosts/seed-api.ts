@@ -1,6 +1,4 @@
 /** Asks the API of a seed from the operator's computer, where no gateway is connected. */
-import { request } from 'node:https';
-import { text as readAll } from 'node:stream/consumers';
 import { type Answers, apiRoutes, compileValidator } from '@starling/contract';
 import { formatSpiffeId } from '@starling/gossip/format';
 import { readRoots } from '@starling/runtime/certificates';
@@ -8,6 +6,7 @@ import { makeLeaf } from '@starling/network/issuance';
 import { readRoot } from '../authority/authority.ts';
 import { seedsAsTargets } from './addresses.ts';
 import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
+import { requestMember } from './member-request.ts';
 import type { OperatorFolder } from './operator-folder.ts';
 
 /** Requests a route that has no parameters. */
@@ -31,16 +30,11 @@ export async function openSeedApis(folder: OperatorFolder, urls: readonly string
   const leaf = await makeLeaf(root, Uint8Array.from(publicKeyInfoOf(key)), uri, certificateDays);
   const { certificates } = await readRoots(folder.file('trust'), '--dir');
   const ca = [root.certificate.toString('pem'), ...certificates.map(({ x509 }) => x509.toString())];
-  // Certificates name no hosts. Only a member of the network has a certificate under these roots.
-  const tls = { key, cert: leaf.toString('pem'), ca, checkServerIdentity: (): undefined => undefined, agent: false };
+  const tls = { key, cert: leaf.toString('pem'), ca };
   return urls.map((url): Ask => async (operationId) => {
     const { path, response } = apiRoutes[operationId];
-    const body = await new Promise<string>((resolve, reject) =>
-      request(`${url}${path}`, { ...tls, signal: AbortSignal.timeout(timeoutMs) }, (answer) => resolve(readAll(answer)))
-        .on('error', reject)
-        .end(),
-    );
-    const answer: unknown = JSON.parse(body);
+    const request = { method: 'GET', signal: AbortSignal.timeout(timeoutMs) };
+    const answer: unknown = await (await requestMember(`${url}${path}`, request, tls)).json();
     if (!compileValidator(response)(answer)) throw new Error(`${url}${path} has not given the expected answer.`);
     return answer as never;
   });
