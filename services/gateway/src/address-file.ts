@@ -1,14 +1,12 @@
 /** The file in which the gateway keeps the last good addresses of its targets. */
-import { rename, writeFile } from 'node:fs/promises';
-import { type AddressFile, addressMemoryLimits, loadTextFile, type Log } from '@starling/runtime';
+import { type AddressFile, addressMemoryLimits, loadTextFile, type Log, replaceFile } from '@starling/runtime';
 
 /** The file is only a cache, so an error is logged and the gateway continues. */
 export function openAddressFile(path: string, log: Pick<Log, 'warn'>): AddressFile {
   let lastWrite = Promise.resolve();
   const replace = async (text: string): Promise<void> => {
     try {
-      await writeFile(`${path}.new`, text, { mode: 0o600 });
-      await rename(`${path}.new`, path);
+      await replaceFile(path, text);
     } catch (error) {
       log.warn({ path, reason: (error as Error).message }, 'The addresses of the targets cannot be saved');
     }

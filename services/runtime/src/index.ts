@@ -4,6 +4,7 @@ export { canonicalIp, formatHostPort, type HostPort, isLoopbackName } from './ho
 export type * from './link-readings.ts';
 export { createLog, type Level, type Log, type LogOptions } from './log.ts';
 export { LogOutput } from './log-output.ts';
+export { replaceFile } from './replace-file.ts';
 export * from './scheduler.ts';
 export { parseSeed, parseSeeds, type Seed } from './seeds.ts';
 export { ignoreSignals, skippedSignals } from './signals.ts';

@@ -1,9 +1,10 @@
 /** A cluster on this machine: the processes of the nodes and the gateway, with a certificate for each. */
-import { mkdirSync, mkdtempSync, renameSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { type CertificateAuthority, openAuthority } from '../authority/authority.ts';
+import { writeFileAtomically } from '../files.ts';
 import { commandName } from '../installation.ts';
 import { fileEditor, serveEditor } from '../policy/editor.ts';
 import { CommandError } from '../usage.ts';
@@ -342,18 +343,10 @@ export class LocalCluster {
     return `${name}=https://127.0.0.1:${(this.#ports.get(name) as Ports).api}`;
   }
 
-  /** Writes the nodes that were added after the start. The rename makes sure that the gateway never reads half a file. */
+  /** Writes the nodes that were added after the start. The gateway polls the file, and must never read half of it. */
   #writeTargetsFile(): void {
-    const { targets } = this.#paths;
-    writeFileSync(
-      `${targets}.new`,
-      this.nodes()
-        .slice(countFirstNodes(this.options.nodes))
-        .map(({ name }) => `${this.#targetOf(name)}\n`)
-        .join(''),
-      { mode: 0o600 },
-    );
-    renameSync(`${targets}.new`, targets);
+    const added = this.nodes().slice(countFirstNodes(this.options.nodes));
+    writeFileAtomically(this.#paths.targets, added.map(({ name }) => `${this.#targetOf(name)}\n`).join(''), 0o600);
   }
 
   #createProcess(name: string, script: string, environment: Readonly<Record<string, string>>): ServiceProcess {

@@ -1,7 +1,7 @@
 /** Files that are complete at every moment, even if the process or the machine dies. */
 import { constants } from 'node:fs';
-import { open, rename, unlink, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open } from 'node:fs/promises';
+import { replaceFile } from '@starling/runtime';
 import { fileError, IdentityError } from './identity-error.ts';
 
 /** A larger file of the identity was not written by a node, bytes. */
@@ -60,24 +60,11 @@ export async function overwrite(path: string, bytes: Uint8Array): Promise<boolea
   }
 }
 
-/**
- * Replaces the file atomically, readable by the owner only. Once it resolves, the new content survives a power failure; when
- * it rejects, the old content is intact. Two calls for one path must not overlap.
- * @throws IdentityError
- */
+/** Calls `replaceFile`, and words its error for a file of the data directory. @throws IdentityError */
 export async function writeDurably(path: string, text: string): Promise<void> {
-  const unfinished = `${path}.new`;
   try {
-    await unlink(unfinished).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-    });
-    await writeFile(unfinished, text, { flag: 'wx', mode: 0o600, flush: true });
-    await rename(unfinished, path);
-    // The rename is durable only when the directory is.
-    const directory = await open(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
-    await directory.sync().finally(() => directory.close());
+    await replaceFile(path, text);
   } catch (error) {
-    await unlink(unfinished).catch(() => undefined);
     throw fileError('unwritable', 'write', path, error);
   }
 }
