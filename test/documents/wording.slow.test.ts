@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/contract';
 import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { describe, expect, it } from 'vitest';
-import { formatStatusOfTeam } from '../../services/cli/src/commands/status.ts';
+import { formatStatusOfTeam } from '../../services/cli/src/monitor/commands/status.ts';
 import type { MessageItem } from '../../services/monitor/src/alerting/notifications/message.ts';
 import * as receivers from '../../services/monitor/src/alerting/notifications/receivers/index.ts';
 import type { ReportEntry } from '../../services/monitor/src/past/reports/entries.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readJobCall } from '../../services/cli/src/jobs/job-options.ts';
-import { formatJobState, withEnd, withStart } from '../../services/cli/src/jobs/job-state.ts';
+import { readJobCall } from '../../services/cli/src/monitor/jobs/job-options.ts';
+import { formatJobState, withEnd, withStart } from '../../services/cli/src/monitor/jobs/job-state.ts';
 import { Fleet } from './rig/fleet.ts';
 import { hosts } from './rig/layouts.ts';
 import { textFileFolder } from './rig/node.ts';

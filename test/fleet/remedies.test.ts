@@ -1,7 +1,7 @@
 /** The remedies of `starling doctor` close its gaps, and the first message, `status` and `doctor` agree on their number. */
 import { expect, it } from 'vitest';
 import { argumentsOf, stepsIn } from '../support/printed-commands.ts';
-import { policyFileError } from '../../services/cli/src/policy/applying.ts';
+import { policyFileError } from '../../services/cli/src/monitor/policy/applying.ts';
 import { MadeUpCluster } from './rig/cluster.ts';
 import { Fleet } from './rig/fleet.ts';
 import { controller } from './rig/ingress.ts';

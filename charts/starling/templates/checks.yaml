@@ -88,7 +88,7 @@
 {{- if and .Values.node.notify.addresses .Values.node.notify.secret.name -}}
 {{- fail "node.notify: set either addresses or secret.name" -}}
 {{- end -}}
-{{- /* services/cli/src/hosts/example-topic.ts has the same topics. */ -}}
+{{- /* services/cli/src/monitor/hosts/example-topic.ts has the same topics. */ -}}
 {{- if regexMatch "(?i)//ntfy\\.sh/(my-secret-topic|your-topic)($|[^-\\w])" (join "," .Values.node.notify.addresses) -}}
 {{- fail (printf "node.notify.addresses: the ntfy topic is the example of the manual, so everybody can read and write it. Use a random topic, such as ntfy:https://ntfy.sh/starling-%s" (randAlphaNum 24 | lower)) -}}
 {{- end -}}

@@ -2,7 +2,7 @@
 # the paths `starling_node` and `starling_script` set. For a command line without a command, this file only returns.
 #
 # The wrapper is a shell script because Node.js resets ignored signals, hides descriptors, raises the limit of open files, and
-# corrupts arguments that are not UTF-8. Node.js only records the start and the end (src/jobs/watched-job.ts). All variables have
+# corrupts arguments that are not UTF-8. Node.js only records the start and the end (src/monitor/jobs/watched-job.ts). All variables have
 # the prefix `starling_`, because an assignment to an exported variable would change the environment of the command.
 
 starling_own_words=0

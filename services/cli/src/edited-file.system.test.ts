@@ -6,7 +6,7 @@ import { readTextFile } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { editTextFile } from './edited-file.ts';
 import { updateSettingsFile } from './hosts/settings-file.ts';
-import { readPolicyFile } from './policy/policy-file.ts';
+import { readPolicyFile } from './monitor/policy/policy-file.ts';
 
 function fileWith(content: string | Buffer): string {
   const folder = fs.mkdtempSync(join(tmpdir(), 'starling-edit-'));

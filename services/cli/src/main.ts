@@ -15,7 +15,7 @@ export async function main(args: readonly string[]): Promise<number> {
   // The servers handle errors of their log themselves.
   if (args[0] !== 'node' && args[0] !== 'gateway') ignoreClosedPipes();
   if (args[0] === 'job') {
-    const exitCode = await (await import('./jobs/watched-job.ts')).watchJob(args.slice(1), process.env);
+    const exitCode = await (await import('./monitor/jobs/watched-job.ts')).watchJob(args.slice(1), process.env);
     if (exitCode !== null) return exitCode;
   }
   const all = await loadCommands(args[0]);

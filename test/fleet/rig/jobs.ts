@@ -1,7 +1,7 @@
 /** Runs a made-up command under `starling job`. The job's file has the real format. */
 import { identifyProcess } from '@starling/telemetry/measuring/job-runs';
-import type { JobOptions } from '../../../services/cli/src/jobs/job-options.ts';
-import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/jobs/job-state.ts';
+import type { JobOptions } from '../../../services/cli/src/monitor/jobs/job-options.ts';
+import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/monitor/jobs/job-state.ts';
 import type { Machine } from './machine.ts';
 import { textFileFolder } from './node.ts';
 import { connect } from './probes.ts';

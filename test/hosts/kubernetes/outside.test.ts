@@ -89,7 +89,7 @@ describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSki
     expect(await outside.runLines(lines.join('\n'))).toContain('3 of 3');
     const signed = readFileSync(join(outside.folder, 'policy.yaml'), 'utf8');
     expect((await askPod<PolicyResponse>('policy')).text).toBe(signed);
-    // services/cli/src/hosts/kubernetes-clusters.test.ts adds a second cluster.
+    // services/cli/src/monitor/hosts/kubernetes-clusters.slow.test.ts adds a second cluster.
     expect(page.remaining).toEqual(['starling init --kubernetes staging']);
   });
 

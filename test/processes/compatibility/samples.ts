@@ -15,7 +15,7 @@ import { expect, onTestFinished } from 'vitest';
 import { formatInvitation, type Invitation, parseInvitation } from '../../../services/cli/src/hosts/invitation.ts';
 import { operatorIdOf } from '../../../services/cli/src/hosts/keys.ts';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
-import { savedReceivers, saveReceivers } from '../../../services/cli/src/hosts/receivers.ts';
+import { savedReceivers, saveReceivers } from '../../../services/cli/src/monitor/hosts/receivers.ts';
 import { readSavedGateway, saveGateway } from '../../../services/cli/src/saved-gateway.ts';
 import { journalFile } from '../../../services/monitor/src/past/changes/stored-journal.ts';
 import {

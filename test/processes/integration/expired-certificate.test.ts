@@ -15,7 +15,7 @@ import { checkInvitation, installInvitation } from '../../../services/cli/src/ho
 import { parseInvitation } from '../../../services/cli/src/hosts/invitation.ts';
 import { makeInvitation } from '../../../services/cli/src/hosts/keyed-invitation.ts';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
-import { signPolicy } from '../../../services/cli/src/policy/applying.ts';
+import { signPolicy } from '../../../services/cli/src/monitor/policy/applying.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
 

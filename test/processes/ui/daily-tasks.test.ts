@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { fileEditor, serveEditor } from '../../../services/cli/src/policy/editor.ts';
+import { fileEditor, serveEditor } from '../../../services/cli/src/monitor/policy/editor.ts';
 import { expectReadable } from './accessibility.ts';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 import { type StandIn, startStandIn } from './stand-in.ts';

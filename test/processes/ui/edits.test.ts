@@ -5,7 +5,7 @@ import { paths, type PolicyResponse, type SilencesResponse } from '@starling/con
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
-import { serveEditor, signingEditor } from '../../../services/cli/src/policy/editor.ts';
+import { serveEditor, signingEditor } from '../../../services/cli/src/monitor/policy/editor.ts';
 import { deadlineMs, fillQueues, queueSettings, run, startGateway, today } from '../compatibility/programs.ts';
 import { cluster, type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
 import { expectReadable } from './accessibility.ts';

@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
 import { main } from '../../../services/cli/src/main.ts';
-import { serveEditor, signingEditor } from '../../../services/cli/src/policy/editor.ts';
+import { serveEditor, signingEditor } from '../../../services/cli/src/monitor/policy/editor.ts';
 import { Machine } from '../../../services/telemetry/src/measuring/machine.fixture.ts';
 import { deadlineMs, fillQueues, queueSettings, run, startGateway, today } from '../compatibility/programs.ts';
 import { cluster, type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';

@@ -6,7 +6,7 @@ import { seededRandom } from '@starling/gossip';
 import { type CertificateAuthority, openAuthority } from '../authority/authority.ts';
 import { writeFileAtomically } from '../files.ts';
 import { commandName } from '../installation.ts';
-import { fileEditor, serveEditor } from '../policy/editor.ts';
+import { fileEditor, serveEditor } from '../monitor/policy/editor.ts';
 import { CommandError } from '../usage.ts';
 import { countFirstNodes, isLargeCluster } from './capacity.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type ShopFault,
   type ShopService,
   waitUntilListening,
-} from './demo-shop.ts';
+} from '../monitor/demo/demo-shop.ts';
 import { freePorts, portErrorCode } from './free-ports.ts';
 import { faultOfShop } from './screens.ts';
 import { ServiceProcess } from './service-process.ts';

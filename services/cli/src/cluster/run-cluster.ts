@@ -16,7 +16,7 @@ import { type ClusterOptions, LocalCluster } from './local-cluster.ts';
 import { executeCommand } from './run-control.ts';
 import { describeInvitation, describeWelcome } from './screens.ts';
 import { waitForSpareCpu } from './spare-cpu.ts';
-import { openTerminalReceiver } from './terminal-receiver.ts';
+import { openTerminalReceiver } from '../monitor/demo/terminal-receiver.ts';
 
 export const maxInitialNodes = 100;
 /** The cluster stops if all its nodes end in this way, because no command can repair their settings. */

@@ -2,7 +2,7 @@
 import { CommandError, commandExitCodes } from '../usage.ts';
 import { clusterPaths } from './cluster-paths.ts';
 import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.ts';
-import type { ShopFault } from './demo-shop.ts';
+import type { ShopFault } from '../monitor/demo/demo-shop.ts';
 import type { LocalCluster } from './local-cluster.ts';
 import { describeCommands } from './screens.ts';
 import type { ServiceProcess } from './service-process.ts';

@@ -1,6 +1,6 @@
 /** The texts with which a local cluster guides its user. Each command is whole, and has a line of its own. */
 import { commandName } from '../installation.ts';
-import type { ShopService } from './demo-shop.ts';
+import type { ShopService } from '../monitor/demo/demo-shop.ts';
 
 /** Returns a sentence and the commands below it. `commands` lack the name of the program. */
 export function describeCommands(lead: string, ...commands: readonly string[]): string {

@@ -7,9 +7,9 @@ import { defaultSampleInterval, describeOverload } from '../cluster/capacity.ts'
 import { maxInitialNodes, runCluster } from '../cluster/run-cluster.ts';
 import { localNodeArgument, runControl } from '../cluster/run-control.ts';
 import { type Command, defineCommand, type Values } from '../command.ts';
-import { refuseExampleTopic } from '../hosts/example-topic.ts';
-import { rejectNewUnusableAddresses } from '../hosts/receivers.ts';
-import { readPolicyFile } from '../policy/policy-file.ts';
+import { refuseExampleTopic } from '../monitor/hosts/example-topic.ts';
+import { rejectNewUnusableAddresses } from '../monitor/hosts/receivers.ts';
+import { readPolicyFile } from '../monitor/policy/policy-file.ts';
 import { UsageError } from '../usage.ts';
 
 const flags = {

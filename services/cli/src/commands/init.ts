@@ -1,14 +1,14 @@
 /** `starling init`: creates the operator's folder. */
 import { readRoot } from '../authority/authority.ts';
 import { defineCommand } from '../command.ts';
-import { refuseExampleTopic } from '../hosts/example-topic.ts';
+import { refuseExampleTopic } from '../monitor/hosts/example-topic.ts';
 import { type NetworkSettings, networkSettingsError, newNetworkSettings, withLogs } from '../hosts/invitation.ts';
 import {
   addKubernetesCluster,
   type KubernetesCluster,
   readKubernetesCluster,
   updateClusterRoots,
-} from '../hosts/kubernetes-clusters.ts';
+} from '../monitor/hosts/kubernetes-clusters.ts';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
 import { describePageUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.ts';
 import {
@@ -21,7 +21,7 @@ import {
   savedReceivers,
   saveReceivers,
   wantedSenders,
-} from '../hosts/receivers.ts';
+} from '../monitor/hosts/receivers.ts';
 import { readSeedsFlag } from '../hosts/seeds.ts';
 import { commandName } from '../installation.ts';
 import { jsonFlag, printResult } from '../terminal.ts';

@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { gatewayFlags } from '../gateway-client.ts';
 import { fetchKeyedNodes } from '../hosts/members.ts';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
-import { invitedSenders } from '../hosts/receivers.ts';
+import { invitedSenders } from '../monitor/hosts/receivers.ts';
 import { commandName } from '../installation.ts';
 import { formatTable } from '../table.ts';
 import { jsonFlag, printResult } from '../terminal.ts';

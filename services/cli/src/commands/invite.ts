@@ -7,7 +7,7 @@ import { HostFolder } from '../hosts/host-folder.ts';
 import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitation.ts';
 import { makeInvitation } from '../hosts/keyed-invitation.ts';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.ts';
-import { adoptPage, proposePageUrl } from '../hosts/page-entry.ts';
+import { adoptPage, proposePageUrl } from '../monitor/hosts/page-entry.ts';
 import {
   describeUnusableAddresses,
   invitedSenders,
@@ -16,9 +16,9 @@ import {
   receiverNames,
   rejectNewUnusableAddresses,
   savedReceivers,
-} from '../hosts/receivers.ts';
+} from '../monitor/hosts/receivers.ts';
 import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.ts';
-import { defaultReceivers } from '../hosts/senders.ts';
+import { defaultReceivers } from '../monitor/hosts/senders.ts';
 import { joinRemotely, requestKeys, UnfinishedJoinError } from '../hosts/ssh.ts';
 import { commandName } from '../installation.ts';
 import { jsonFlag, linePrinter, printResult } from '../terminal.ts';

@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { confirm } from '../confirm.ts';
 import { isFileError } from '../files.ts';
 import { HostFolder, systemDataFolder } from '../hosts/host-folder.ts';
-import { describeCostOfLeaving, fetchSenders } from '../hosts/senders.ts';
+import { describeCostOfLeaving, fetchSenders } from '../monitor/hosts/senders.ts';
 import { removeUnit, requireSystemd } from '../hosts/systemd.ts';
 import { jsonFlag, printResult } from '../terminal.ts';
 import { CommandError, commandExitCodes } from '../usage.ts';

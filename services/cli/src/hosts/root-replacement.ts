@@ -16,7 +16,7 @@ import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { makeFolder, writeFileAtomically } from '../files.ts';
-import { signPolicy } from '../policy/applying.ts';
+import { signPolicy } from '../monitor/policy/applying.ts';
 import { verifiedEntries } from '../signed-entries.ts';
 import { CommandError } from '../usage.ts';
 import { readIfPresent, readPemIfPresent } from './host-folder.ts';

@@ -2,8 +2,8 @@
 import { ProblemError } from '@starling/contract';
 import { addCheck, readPolicy } from '@starling/monitor/policy';
 import type { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.ts';
-import { signPolicy } from '../../../../services/cli/src/policy/applying.ts';
-import { signedPolicy } from '../../../../services/cli/src/policy/editing.ts';
+import { signPolicy } from '../../../../services/cli/src/monitor/policy/applying.ts';
+import { signedPolicy } from '../../../../services/cli/src/monitor/policy/editing.ts';
 import { cluster } from '../../../protocol/simulator/src/toy-crypto.ts';
 import type { ApiRequest, Fleet } from '../../rig/fleet.ts';
 import { epochMs } from '../../rig/time.ts';

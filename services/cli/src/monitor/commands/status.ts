@@ -1,0 +1,253 @@
+/** `starling status`: whether the network is whole, what needs attention, and a table of the nodes. */
+import {
+  compareNames,
+  describeAcknowledgement,
+  describeAlsoAffected,
+  countGaps,
+  describeGapCount,
+  describeOpening,
+  describeQuietReason,
+  describeSilence,
+  describeMixedVersions,
+  describeTelemetryOnly,
+  type Disagreement,
+  disagreementText,
+  explainQuiet,
+  fallbackText,
+  type Finding,
+  type FindingGroup,
+  findingsOwnedBy,
+  firstCommandOf,
+  type GatewayStatus,
+  groupBy,
+  groupByIncident,
+  groupByVersion,
+  headlineOf,
+  nounOfMembers,
+  linesOfRow,
+  listOf,
+  type NodesResponse,
+  paths,
+  type PeersResponse,
+  namesOfAffected,
+  printable,
+  printableJson,
+  rowsOfIncident,
+  schemas,
+  sortFindings,
+  tcpReasonTexts,
+} from '@starling/contract';
+import { findingsOf } from '@starling/monitor/status-findings';
+import { runningElsewhere, withOtherSides } from '@starling/monitor/members/links/other-sides';
+import { ApiClient } from '../../api-client.ts';
+import { defineCommand } from '../../command.ts';
+import { fetchFrom, isHostFolder, queryFlags } from '../../gateway-client.ts';
+import { fetchReplicaCpu, formatMemberTable } from '../../member-table.ts';
+import { formatTable } from '../../table.ts';
+import { findTeam, type Team, teamFlags } from '../team-filter.ts';
+import { coloured, printResult, timeOf } from '../../terminal.ts';
+import { CommandError, commandExitCodes, UsageError } from '../../usage.ts';
+import { printStatusOfOne } from '../status-of-one.ts';
+
+/** Rows of the table without `--all`. */
+const maxRows = 30;
+const maxLinesOfCause = 5;
+const indent = ' '.repeat(12);
+
+export const status = defineCommand({
+  name: 'status',
+  group: 'Every day',
+  summary: 'show whether the network is whole, and what needs attention',
+  details:
+    'With a name, it shows one machine or service, who needs it and what it needs. The exit code is 3 if something needs attention, or if the node runs with telemetry only and cannot know; notes leave it at 0.',
+  examples: ['status --url http://127.0.0.1:8080', 'status db-1', 'status --namespace shop'],
+  arguments: { name: { help: 'the name of a machine, check, job or systemd unit' } },
+  flags: {
+    ...queryFlags,
+    ...teamFlags,
+    all: { help: `list all nodes, not only the first ${maxRows}` },
+    json: { help: 'print JSON' },
+  },
+  async run({ name, url, from, all, json, dir, namespace, selector }): Promise<number> {
+    if (name !== undefined && (namespace ?? selector) !== undefined)
+      throw new UsageError('Give either a name, or --namespace and --selector.');
+    const api = await ApiClient.open({ url, dir, from });
+    const team = await findTeam(api, { namespace, selector });
+    const answer = await api.ask('listNodes');
+    if (from === undefined && !isHostFolder(api.url)) await explainFallback(api.url, answer.asOf.time);
+    // A node with telemetry only computes no findings, and must not look healthy.
+    const own = answer.findings ?? findingsOf(answer);
+    const disagreement = await fetchDisagreement(api.url, answer);
+    const findings = sortFindings(withOtherSides(own, answer, disagreement));
+    if (name !== undefined) return printStatusOfOne({ api, name, all, json }, answer, findings);
+    const caveat = answer.asOf.isTelemetryOnly === true ? describeTelemetryOnly(answer.asOf.name) : null;
+    if (caveat !== null && team !== null) throw new CommandError(caveat);
+    const shown = team === null ? findings : findingsOwnedBy(findings, team.isOwn);
+    const hasOnlyNotes = shown.every(({ isQuiet }) => isQuiet === true);
+    if (team !== null)
+      printResult(
+        json,
+        { asOf: answer.asOf, findings: shown, workloads: team.workloads },
+        formatStatusOfTeam(team, shown, answer.asOf.time),
+      );
+    else if (json)
+      process.stdout.write(
+        `${printableJson(disagreement === null ? answer : { ...answer, findings, disagreement })}\n`,
+      );
+    else {
+      const peers = await api.ask('listPeers');
+      const rows = all ? answer.nodes.length : maxRows;
+      const scope = caveat ?? (hasOnlyNotes ? await fetchScope(api) : null);
+      const replicaCpu = await fetchReplicaCpu(api, answer.nodes);
+      process.stdout.write(
+        formatStatus(answer, findings, rows, disagreement, scope, replicaCpu) + formatTcpPeers(peers),
+      );
+    }
+    return hasOnlyNotes && caveat === null ? commandExitCodes.done : commandExitCodes.unhealthy;
+  },
+});
+
+/** Asks the gateway what the other sides of a partition see, if nodes are absent. */
+async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Promise<Disagreement | null> {
+  if (isHostFolder(gateway) || counts.suspect + counts.failed === 0) return null;
+  return fetchFrom<{ disagreement: Disagreement | null }>(
+    gateway,
+    paths.disagreement,
+    schemas.disagreementResponse,
+  ).then(
+    ({ disagreement }) => disagreement,
+    () => null,
+  );
+}
+
+/** Returns the line that says what a green answer covers, or null if the node does not tell. */
+async function fetchScope(api: ApiClient): Promise<string | null> {
+  const coverage = await api.ask('getCoverage').catch(() => null);
+  if (coverage === null) return null;
+  const count = countGaps(coverage);
+  const notice = coverage.messages.senders === 0 ? ' No machine sends notifications.' : '';
+  return `Watched: ${coverage.watched.join(', ')}. ${count === 0 ? '' : '"starling doctor" lists '}${describeGapCount(count, coverage.isStarting)}.${notice}`;
+}
+
+/** Says on stderr whose view it is while the designated node does not answer. */
+async function explainFallback(gateway: string, now: string): Promise<void> {
+  const { fallback } = await fetchFrom<GatewayStatus>(gateway, paths.gateway, schemas.gatewayStatus);
+  if (fallback !== null) process.stderr.write(`${fallbackText(fallback, (iso) => timeOf(iso, now))}\n`);
+}
+
+/**
+ * The answer in one sentence, what needs attention, and at most `rows` nodes by name. Nodes choose their names, so control
+ * characters are replaced.
+ */
+export function formatStatus(
+  { asOf, agreement, nodes }: NodesResponse,
+  findings: readonly Finding[],
+  rows: number,
+  disagreement: Disagreement | null = null,
+  scope: string | null = null,
+  replicaCpu: ReadonlyMap<string, number> = new Map(),
+): string {
+  const cutOff = runningElsewhere({ asOf, nodes }, disagreement);
+  const agreeing = `${agreement.agreeing} of ${agreement.total} views`;
+  const consensus =
+    disagreement === null
+      ? `${agreeing} agree`
+      : `${agreeing} on its side agree\n${disagreementText(disagreement, (iso) => timeOf(iso, asOf.time))}`;
+  const attention = attentionLines(findings, asOf.time);
+  const sorted = [...nodes].sort(compareNames);
+  const omitted = Math.max(0, nodes.length - rows);
+  const versions = describeMixedVersions(groupByVersion(nodes), nodes);
+  return [
+    `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
+    scope === null ? '' : `${printable(scope)}\n`,
+    ...(attention.length === 0 ? [] : ['\n', ...attention]),
+    `\n${formatMemberTable(sorted.slice(0, rows), cutOff, replicaCpu)}`,
+    omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
+    versions === null ? '' : `\n${versions}\n`,
+    `\nAnswered by the ${nounOfMembers(nodes.filter(({ id }) => id === asOf.node))} ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,
+  ].join('');
+}
+
+/** Returns the findings of a team with their causes, and the table of its workloads. */
+export function formatStatusOfTeam({ text, workloads }: Team, findings: readonly Finding[], now: string): string {
+  const rows = (workloads ?? [])
+    .map(({ namespace, name, kind, ready, desired }) => ({ name: `${namespace}/${name}`, kind, ready, desired }))
+    .sort(compareNames)
+    .map(({ name, kind, ready, desired }) => [name, kind, `${ready} of ${desired}`].map(printable));
+  const table = rows.length === 0 ? '' : `\n${formatTable([['WORKLOAD', 'KIND', 'READY PODS'], ...rows])}`;
+  return [
+    findings.length === 0 ? `No fault is known for ${text}.\n` : `Findings for ${text}:\n\n`,
+    ...attentionLines(findings, now),
+    workloads === null ? '\nThe node cannot list the workloads, so their state is unknown.\n' : table,
+  ].join('');
+}
+
+/** Lists each incident once, with its cause first. Lone findings of one kind stand together. */
+function attentionLines(findings: readonly Finding[], now: string): string[] {
+  const blocks = groupBy(groupByIncident(findings), ({ isQuiet, cause }) => `${isQuiet} ${cause.cause}`);
+  return [...blocks.values()].flatMap((incidents) => [
+    ...linesOfCause(incidents, now),
+    silenceLines(
+      incidents.flatMap(({ cause, affected }) => [cause, ...affected]),
+      now,
+    ),
+  ]);
+}
+
+/** A line for each different text, so that two full disks of one machine are both named. */
+function linesOfCause(incidents: readonly FindingGroup[], now: string): string[] {
+  const byText = groupBy(incidents, ({ cause, affected }) =>
+    affected.length > 0 || cause.leads ? cause.key : cause.text,
+  );
+  const groups = [...byText.values()];
+  const lines = groups.slice(0, maxLinesOfCause).map(([{ cause, affected, severity, isQuiet }, ...alike]) => {
+    const causes = [cause, ...alike.map((incident) => incident.cause)] as const;
+    const sentence = describeOpening(causes, now, timeOf);
+    // The terminal knows only the name of the finding's own machine.
+    const hasCommand =
+      !isQuiet && alike.length === 0 && [undefined, '', cause.node].includes(cause.about?.split('/')[1]);
+    const firstCommand = hasCommand ? firstCommandOf(cause, { edges: [] }, () => cause.name) : null;
+    const details = [
+      ...rowsOfIncident(causes, {
+        affected: describeAlsoAffected(affected, cause),
+        affectedNames: namesOfAffected(affected),
+        firstCommand,
+      }).flatMap(linesOfRow),
+      ...explainQuiet(isQuiet ? causes : []).map(describeQuietReason),
+      ...causes
+        .slice(0, maxLinesOfCause)
+        .map(({ name, acknowledged }) =>
+          acknowledged === undefined
+            ? ''
+            : `${describeAcknowledgement(acknowledged)}${alike.length > 0 ? `: ${name}` : ''}`,
+        ),
+    ].flatMap((line) => (line === '' ? [] : `${indent}${printable(line)}\n`));
+    const level = isQuiet ? 'note' : severity;
+    return `  ${coloured(level, level.padEnd(8))}  ${sentence}\n${details.join('')}`;
+  });
+  const omitted = groups.slice(maxLinesOfCause).flat().length;
+  return omitted === 0 ? lines : [...lines, `${indent}... and ${omitted} more like these (--json lists them)\n`];
+}
+
+/** A line for each silence that mutes findings of the group. */
+function silenceLines(group: readonly Finding[], now: string): string {
+  const silences = new Map(group.flatMap(({ silence }) => (silence === undefined ? [] : [[silence.id, silence]])));
+  const lines = [...silences.values()].map((covering) => {
+    const { id, reason } = covering;
+    const names = new Set(group.filter(({ silence }) => silence?.id === id).map(({ name }) => name));
+    return printable(
+      `${listOf([...names])}: ${describeSilence(covering, (until) => timeOf(until, now))}${reason === '' ? '' : ` (${reason})`}`,
+    );
+  });
+  return lines.map((line) => `${indent}${line}\n`).join('');
+}
+
+/** A line for each connection of the answering node that uses TCP instead of QUIC. */
+export function formatTcpPeers({ asOf, peers }: PeersResponse): string {
+  const lines = peers.flatMap(({ id, name, tcpReason }) =>
+    tcpReason === undefined
+      ? []
+      : `${printable(asOf.name)} is connected to ${printable(name ?? id)} over TCP: ${tcpReasonTexts[tcpReason]}.\n`,
+  );
+  return lines.join('');
+}
