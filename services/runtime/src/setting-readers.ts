@@ -90,3 +90,11 @@ export function readList(text: string): Result<readonly string[]> {
       .filter((part) => part !== ''),
   );
 }
+
+/** Reads the address at which people open the web UI. */
+export function readPageUrl(text: string): Result<string> {
+  const url = /^https?:\/\//.test(text) ? URL.parse(text) : null;
+  return url === null || url.username + url.password !== '' || url.href.length > 200
+    ? invalid('it is not an http:// or https:// address of at most 200 characters without a password')
+    : valid(url.href);
+}

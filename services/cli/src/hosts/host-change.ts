@@ -3,7 +3,8 @@
  * ssh to `starling join --update`, because the addresses of receivers are secrets that must stay out of the gossip.
  */
 import { listOf } from '@starling/contract';
-import { readPageUrl, readSinks } from '@starling/monitor/alerting/notifications/addresses';
+import { readSinks } from '@starling/monitor/alerting/notifications/addresses';
+import { readPageUrl } from '@starling/runtime';
 import { editTextFile } from '../edited-file.ts';
 import { CommandError } from '../usage.ts';
 import { ownAddresses } from './addresses.ts';

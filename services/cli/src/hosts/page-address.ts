@@ -1,7 +1,7 @@
 /** Derives the settings of nodes and gateways from the one address at which people open the web UI. */
 import { isIP } from 'node:net';
 import { isLoopbackName } from '@starling/contract';
-import { readPageUrl } from '@starling/monitor/alerting/notifications/addresses';
+import { readPageUrl } from '@starling/runtime';
 import { UsageError } from '../usage.ts';
 import type { NetworkSettings } from './invitation.ts';
 import type { Variables } from './settings-file.ts';

@@ -1,6 +1,6 @@
 /** The web UI has no TLS, so by default a host offers the web UI only where no stranger can read the sign-in. */
 import { isIP } from 'node:net';
-import { isPrivateAddress } from '@starling/monitor/platform/probes/address-guard';
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
 
 /**
  * Returns the address on which the web UI listens unless the user has chosen its URL.

@@ -171,13 +171,6 @@ export function readHeartbeatAddress(text: string): Result<NamedAddress> {
   return { ok: true, value: { name: `heartbeat ${url.host}`, url: () => new URL(url) } };
 }
 
-export function readPageUrl(text: string): Result<string> {
-  const url = parseUrl(text);
-  return url === null || url.username + url.password !== '' || url.href.length > 200
-    ? { ok: false, reason: 'it is not an http:// or https:// address of at most 200 characters without a password' }
-    : { ok: true, value: url.href };
-}
-
 function parseUrl(text: string): URL | null {
   return /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : null;
 }

@@ -5,11 +5,10 @@
 import { type PageResponse, ProblemError } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { operatorKeySettings } from '@starling/network/replicated';
-import { setting, type ValidSettingValues } from '@starling/runtime';
+import { readPageUrl, setting, type ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { replicateOperatorEntry } from '@starling/telemetry/replicated/operator-entry';
-import { readPageUrl } from './addresses.ts';
 import { type PageAddress, pageAddressCodec, pageEntryKey, pageKind } from './page-record.ts';
 
 export const pageSettings = {

@@ -2,9 +2,9 @@
 import { isLoopbackName } from '@starling/contract';
 import { type AddressMemory, readTextFile } from '@starling/runtime';
 import { FeatureStartError } from '@starling/telemetry/feature/feature';
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
 import { DeliveryError } from './delivery-queue.ts';
 import { type HeadersByName, parseHeaders } from './headers-file.ts';
-import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
 import { readAuthorities } from '../../platform/probes/trusted-context.ts';
 import { HttpClient } from './http-client.ts';
 import { isMailUrl, type MailAddress, readMailAddress } from './mail-address.ts';

@@ -1,7 +1,8 @@
 /** Implements `Probes` with the sockets and the name service of this machine. */
 import { constants, type X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
-import { isAllowedAddress, isPrivateAddress } from './address-guard.ts';
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
+import { isAllowedAddress } from './address-guard.ts';
 import { namesOf, portsOf, queryDns } from './dns.ts';
 import type { ProbeTools } from './probe.ts';
 import { readPage } from './read-page.ts';

@@ -1,7 +1,7 @@
 /** Decides whether the line of this node's side may have caused a failed probe (records/side.ts). */
 import { isIP } from 'node:net';
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
-import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
 import { isUnreached } from '../../platform/probes/outcomes.ts';
 import { noResult, type ProbeResult } from '../../platform/probes/probes.ts';
 import { isLossProven, type Side } from '../../records/side.ts';

@@ -4,7 +4,8 @@
  * node merely sees three failed dials a day.
  */
 import { dayMs } from '@starling/contract';
-import { isAllowedAddress, isPrivateAddress } from '../../platform/probes/address-guard.ts';
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
+import { isAllowedAddress } from '../../platform/probes/address-guard.ts';
 import type { Flow } from './flows.ts';
 
 /** The gossip drops a dial while two other dials are pending, so an address gets further attempts. */

@@ -6,10 +6,10 @@
  * `10-244-1-5.pay.shop.svc.cluster.local`, and a machine's address has the names of all pods on the machine's network. The
  * SRV records of each name have the ports of its EndpointSlice, and a name counts only for these ports.
  */
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { NodeServices } from '../../core/feature/needs.ts';
 import { nameOfServices } from '../../platform/kubernetes/service-sets.ts';
-import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
 
 const nameLimits = {
   addresses: 4_096,

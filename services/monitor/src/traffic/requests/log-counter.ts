@@ -1,6 +1,6 @@
 /** Counts the lines of one access log. The addresses of clients stay in this file's memory, for at most some minutes. */
 import { isIP } from 'node:net';
-import { isPrivateAddress } from '../../platform/probes/address-guard.ts';
+import { isPrivateAddress } from '@starling/runtime/private-addresses';
 import { copyOf, type Counter, type Counts, noCounts, slowFromMs } from './counts.ts';
 import { LineReader } from './log-format.ts';
 import { Scanners } from './scanners.ts';
