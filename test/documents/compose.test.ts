@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { composeOwners, editorFolders } from '../../services/cli/src/compose/permissions.ts';
-import { enginePaths } from '../../services/telemetry/src/machine/engine-api.ts';
+import { enginePaths } from '../../services/monitor/src/machine/engine-api.ts';
 
 const compose = readFileSync(join(import.meta.dirname, '..', '..', 'compose.yaml'), 'utf8');
 

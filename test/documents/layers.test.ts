@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const sources = join(import.meta.dirname, '..', '..', 'services', 'monitor', 'src');
 
 /** The shared folders, lowest first. */
-const lowerFolders = ['platform', 'records', 'core'];
+const lowerFolders = ['machine', 'platform', 'records', 'core'];
 const areas = ['alerting', 'host', 'kubernetes', 'members', 'past', 'traffic'];
 /** The features in `core/`, lowest first. */
 const coreFeatures = ['core/rules', 'core/policy', 'core/causes', 'core/incidents'];
@@ -65,7 +65,7 @@ it.each([
   expect(brokenRuleOf(importer, imported)).toBe(rule);
 });
 
-it('the features have no other folders than the six areas, the three shared folders and the watchers', () => {
+it('the features have no other folders than the six areas, the four shared folders and the watchers', () => {
   const folders = readdirSync(sources, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   expect(folders.map(({ name }) => name).sort()).toEqual([...areas, ...lowerFolders, 'watchers'].sort());
 });

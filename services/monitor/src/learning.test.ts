@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Attempts } from './core/verdicts/attempts.ts';
 import { DelayWindow } from './members/links/delay-window.ts';
-import { MemoryHost } from '../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from './machine/memory-host.fixture.ts';
 import { Surge } from './traffic/dependencies/counters.ts';
 import { EntrancePast } from './traffic/entrances/entrance-past.ts';
 import { LogJudge } from './traffic/examination/log-judge.ts';

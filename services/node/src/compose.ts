@@ -1,6 +1,6 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { openFiles } from '@starling/telemetry/machine/files';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { withOwnAddress } from '@starling/telemetry/machine/own-address';
 import { formatHostPort, type Workload } from '@starling/runtime';
@@ -70,7 +70,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       identity,
       clock,
       scheduler,
-      machine: openMachine({ host, root: hostRoot, clock, scheduler }),
+      machine: openFiles({ host, root: hostRoot, clock, scheduler }),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       blockStorage: blockFilesIn(settings.dataDir),
@@ -118,10 +118,9 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
 
   const certificates = await platform.openCertificates(base, (reason) => (endpoint.requestWaitsFor = reason));
   const labels = await readNodeLabels(base);
-  await base.machine.engine.start(settings.telemetry.docker);
-  onStop(() => base.machine.engine.stop());
+  const prepared = await mode.prepare?.(base, onStop);
   const features = new RunningFeatures();
-  const measuring = startMeasuring(base, labels, features, unsaved, (): string[] =>
+  const measuring = startMeasuring({ ...base, ...prepared }, labels, features, unsaved, (): string[] =>
     view.ownConditions().flatMap(({ metric }) => metric ?? []),
   );
   onStop(() => measuring.stop());

@@ -2,7 +2,6 @@
  * The settings of the node itself, and the reading of all settings from the environment and from flags. All errors are
  * reported together. A value that no operator would change is a constant in a limits file instead.
  */
-import { isLoopback } from '@starling/telemetry/machine/connections';
 import { readCollectorNames } from '@starling/telemetry/measuring/telemetry';
 import type { SettingTable } from '@starling/telemetry/feature/feature';
 import type { UserMetricSources } from '@starling/telemetry/measuring/user-metrics';
@@ -264,7 +263,7 @@ export function readSettingsWith(
   // The chart of 0.9.0 passes this setting under another name.
   const variables = { STARLING_HELM_RELEASE: environment['HELM_RELEASE_OF_STARLING'], ...environment };
   const { values, errors } = readTable(settingDefinitions, variables, args, ignoredVariables);
-  if (values.apiPlaintext === true && values.apiListen !== null && !isLoopback(values.apiListen.host))
+  if (values.apiPlaintext === true && values.apiListen !== null && !isLoopbackName(values.apiListen.host))
     errors.push(
       `STARLING_API_PLAINTEXT=true needs a loopback address, not ${values.apiListen.host}: without TLS anybody could read the API`,
     );

@@ -9,7 +9,7 @@ import type { Rule } from '../../../services/monitor/src/core/rules/rule.ts';
 import { endingsKind } from '../../../services/monitor/src/host/expectations/endings.ts';
 import { portUnitsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
 import { withServiceFacts } from '../../../services/monitor/src/host/expectations/service-facts.ts';
-import { describeResult } from '../../../services/telemetry/src/machine/unit-results.ts';
+import { describeResult } from '../../../services/monitor/src/machine/unit-results.ts';
 import { portFaults } from '../../../services/monitor/src/records/served-ports.ts';
 import { type Names, published, type Published, type Scene, since, sinceMs, viewOf } from './scene.ts';
 

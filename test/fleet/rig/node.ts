@@ -3,7 +3,7 @@
  * signatures of its gossip are made up.
  */
 import { kubernetesClusterLabel, type RouteHandlers } from '@starling/contract';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { openFiles } from '@starling/telemetry/machine/files';
 import { decodeCredential, seededRandom } from '@starling/gossip';
 import type { NodeCertificates } from '@starling/network';
 import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';
@@ -245,7 +245,7 @@ export class NodeService extends Service {
       clock: process,
       scheduler,
       random: seededRandom(Math.floor(2 ** 32 * machine.network.random())),
-      machine: openMachine({ host: hostOf(machine, process), root: '', clock: process, scheduler }),
+      machine: openFiles({ host: hostOf(machine, process), root: '', clock: process, scheduler }),
       probes: probesOf(machine, process),
       openReceiverTransport: () => fleet.receivers.transportOf(machine, process),
       storage: (file) => this.#openFile(file),

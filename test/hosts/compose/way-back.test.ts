@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.ts';
 import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.ts';
-import { enginePaths, parseContainers } from '../../../services/telemetry/src/machine/engine-api.ts';
+import { enginePaths, parseContainers } from '../../../services/monitor/src/machine/engine-api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { changesOfJournal, ProbeLog, waysBackOf } from '../../support/ways-back.ts';
 import { Site } from '../stack/site.ts';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { enginePaths } from '../../../services/telemetry/src/machine/engine-api.ts';
+import { enginePaths } from '../../../services/monitor/src/machine/engine-api.ts';
 import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.ts';
 import { Site } from '../stack/site.ts';
 import { Engine } from './engine.ts';

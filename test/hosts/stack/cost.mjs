@@ -10,7 +10,8 @@ import { join } from 'node:path';
 import { LogJudge } from '../../../services/monitor/src/traffic/examination/log-judge.ts';
 import { readConnections } from '../../../services/monitor/src/traffic/examination/sockets.ts';
 import { WaitJudge } from '../../../services/monitor/src/traffic/examination/waits.ts';
-import { openMachine } from '../../../services/telemetry/src/machine/machine.ts';
+import { openFiles } from '../../../services/telemetry/src/machine/files.ts';
+import { openMachine } from '../../../services/monitor/src/machine/machine.ts';
 import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.ts';
 
 const samples = 30;
@@ -40,8 +41,8 @@ const line = (i) =>
 const tenSeconds = Array.from({ length: 17_000 }, (_, i) => line(i)).join('');
 
 const clock = { now: () => ({ monotonicMs: 0, wallMs: 0 }) };
-const machine = openMachine({ host: openSystemHost(), root: '', clock });
-const logs = new LogJudge(openMachine({ host: openSystemHost(), root: folder, clock }));
+const machine = openMachine(openFiles({ host: openSystemHost(), root: '', clock }));
+const logs = new LogJudge(openMachine(openFiles({ host: openSystemHost(), root: folder, clock })));
 const waits = new WaitJudge();
 const listeners = new Map([5_001, 5_002, 5_003, 5_004].map((port) => [port, 'app.service']));
 /** Returns the CPU time of this process and of the programs that it has run. */

@@ -4,7 +4,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { openFiles } from '@starling/telemetry/machine/files';
+import { openMachine } from '../../../services/monitor/src/machine/machine.ts';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
 import { TimerScheduler } from '@starling/runtime';
@@ -163,12 +164,14 @@ it.for(cases)('the counts of %s have each answer once, also its own 502', async 
     await exit;
     rmSync(folder, { recursive: true });
   });
-  const machine = openMachine({
-    host: openSystemHost(),
-    root: '',
-    clock,
-    scheduler: new TimerScheduler(clock, startSystemTimer),
-  });
+  const machine = openMachine(
+    openFiles({
+      host: openSystemHost(),
+      root: '',
+      clock,
+      scheduler: new TimerScheduler(clock, startSystemTimer),
+    }),
+  );
   const plan = await router.plan(setup.file, new ConfigurationFiles(machine), args);
   const source = openSource(plan, { machine, probes: openSystemProbes('test') });
   await expect.poll(() => request(web, '/201')).toBe(201);

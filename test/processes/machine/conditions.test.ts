@@ -7,6 +7,7 @@ import { afterEach, expect, it } from 'vitest';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
 import { defaultRules, type Rules } from '../../../services/monitor/src/core/rules/rules.ts';
 import { ConsumerMonitor } from '../../../services/monitor/src/host/consumers/monitor.ts';
+import { openMachine } from '../../../services/monitor/src/machine/machine.ts';
 import { Machine, readerAt, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.ts';
 import { eventually } from '../../support/eventually.ts';
 
@@ -82,7 +83,7 @@ function watch(root?: string) {
   const telemetry = telemetryAt(root);
   cleanUps.push(() => telemetry.close());
   const monitor = new ConditionMonitor(rules);
-  const consumers = new ConsumerMonitor(readerAt(root), true);
+  const consumers = new ConsumerMonitor(openMachine(readerAt(root)), true);
   let texts: readonly string[] = [];
   const judge = async () => {
     const readings = [...telemetry.read(), ...(await telemetry.readSlow())];

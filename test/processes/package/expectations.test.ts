@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ExpectationMonitor } from '../../../services/monitor/src/host/expectations/monitor.ts';
 import type { Host } from '../../../services/telemetry/src/machine/host.ts';
-import { openMachine } from '../../../services/telemetry/src/machine/machine.ts';
+import { openFiles } from '../../../services/telemetry/src/machine/files.ts';
+import { openMachine } from '../../../services/monitor/src/machine/machine.ts';
 import { openSystemHost } from '../../../services/telemetry/src/machine/system-host.ts';
 import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.ts';
 import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.ts';
@@ -49,7 +50,7 @@ it.skipIf(!canMakeNamespaces || !isInstalled('apt-get'))(
       run,
       monotonicMs: () => system.monotonicMs() + time.monotonicMs,
     };
-    const machine = openMachine({ host, root: '', clock: time, scheduler: time.scheduler });
+    const machine = openMachine(openFiles({ host, root: '', clock: time, scheduler: time.scheduler }));
     const monitor = new ExpectationMonitor(
       {
         machine,

@@ -6,7 +6,7 @@ import { ContainerChanges } from '../../../services/monitor/src/past/changes/con
 import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.ts';
 import { describeSwap } from '../../../services/monitor/src/past/changes/link-changes.ts';
 import { ReleaseLinks } from '../../../services/monitor/src/past/changes/release-links.ts';
-import { parseContainers } from '../../../services/telemetry/src/machine/engine-api.ts';
+import { parseContainers } from '../../../services/monitor/src/machine/engine-api.ts';
 import type { Files } from '../../../services/telemetry/src/machine/files.ts';
 import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.ts';
 import { changesOfJournal, type PlacedChange, ProbeLog, waysBackOf, WorkloadWatcher } from '../../support/ways-back.ts';

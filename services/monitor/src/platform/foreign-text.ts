@@ -13,7 +13,7 @@
  * `STARLING_LOGS`, no log is read, and `keepCommonWords` reduces an error page to the words of the vocabulary.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
+import { withoutAddresses } from '../machine/masked-addresses.ts';
 import { gap, introducesName, withoutValues } from './foreign-text/values.ts';
 import { isCommonWord } from './foreign-text/vocabulary.ts';
 import { isExceptionName, mayQuote, type Place } from './foreign-text/words.ts';

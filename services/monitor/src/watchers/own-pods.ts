@@ -1,6 +1,6 @@
 /** Watches the pods of this node's machine, with the selector that each kubelet uses too. */
 import type { V1Pod } from '@kubernetes/client-node';
-import { metricsLabelsOf } from '@starling/telemetry/machine/metrics-labels';
+import { metricsLabelsOf } from '../machine/metrics-labels.ts';
 import type { OwnPod, OwnPodWatch, PodEndpoint } from '../platform/kubernetes/cluster.ts';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import { watchCollection, type WatchOptions } from './collection.ts';

@@ -6,6 +6,7 @@ import type { Links } from '@starling/monitor/core/feature/links';
 import type { NodeServices } from '@starling/monitor/core/feature/needs';
 import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
 import type { Findings } from '@starling/monitor/core/findings/findings';
+import type { Machine } from '@starling/monitor/machine/machine';
 import { networkIncidents } from '@starling/monitor/network-incidents';
 import { nodeFeatures } from '@starling/monitor/node-features';
 import type { Cluster } from '@starling/monitor/platform/kubernetes/cluster';
@@ -33,14 +34,14 @@ export type MonitorBase = NodeBase & MonitorResources;
 
 /** @throws StartError */
 export function startFeatures(
-  base: MonitorBase,
+  base: MonitorBase & { readonly machine: Machine },
   features: RunningFeatures,
   dependencies: FeatureDependencies,
   findings: Findings,
 ): Promise<ListOffers> {
   const { context, services } = featureResources(base, dependencies, recordKinds);
   const machine: OwnMachine = {
-    ...context.machine,
+    ...base.machine,
     cluster: (daemonSet) => clusterOf(base, daemonSet),
     apiServer: base.watchers?.apiServerProbe(),
   };

@@ -1,6 +1,7 @@
 /** The mode of a full node. Only the files of this folder import the monitor, and the node loads them on demand. */
 import { openReceiverClient } from '@starling/monitor/alerting/notifications/receiver-client';
 import { Findings } from '@starling/monitor/core/findings/findings';
+import { type Machine, openMachine } from '@starling/monitor/machine/machine';
 import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { KubernetesApi } from '../kubernetes/kubernetes.ts';
@@ -19,8 +20,15 @@ export async function openMonitorMode(version: string, kubernetesApi: Kubernetes
 }
 
 export function monitorMode(resources: MonitorResources): NodeMode {
+  let machine: Machine;
   return {
     kinds: recordKinds,
+    prepare: async (base, onStop) => {
+      machine = openMachine(base.machine);
+      await machine.engine.start(base.settings.telemetry.docker);
+      onStop(() => machine.engine.stop());
+      return { noteUnread: (what, reason) => machine.reads.note(what, reason) };
+    },
     start: async (base, features, dependencies, onStop) => {
       const { storage, scheduler, clock } = base;
       const { view } = dependencies;
@@ -29,7 +37,7 @@ export function monitorMode(resources: MonitorResources): NodeMode {
       await incidents.start();
       onStop(() => incidents.stop(clock.now()));
       onStop(() => features.stop());
-      const offers = await startFeatures({ ...resources, ...base }, features, dependencies, findings);
+      const offers = await startFeatures({ ...resources, ...base, machine }, features, dependencies, findings);
       return {
         ...offers,
         findings,

@@ -2,7 +2,7 @@
 import type { NodeSummary } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { askMountHelper } from '@starling/telemetry/measuring/mount-helper';
-import { askOwnMounts } from '@starling/telemetry/measuring/own-mounts';
+import { askOwnMounts, type NoteUnread } from '@starling/telemetry/measuring/own-mounts';
 import { replicaCollectors } from '@starling/telemetry/measuring/replica-collectors';
 import { openTelemetry, type Telemetry } from '@starling/telemetry/measuring/telemetry';
 import { userMetricCollector } from '@starling/telemetry/measuring/user-metrics';
@@ -24,7 +24,16 @@ export interface Measuring {
 const maxLoggedMetrics = 10;
 
 export function startMeasuring(
-  { settings, log, version, clock, scheduler, machine, kubernetesApi }: NodeBase,
+  {
+    settings,
+    log,
+    version,
+    clock,
+    scheduler,
+    machine,
+    kubernetesApi,
+    noteUnread,
+  }: NodeBase & { readonly noteUnread?: NoteUnread },
   labels: () => Settings['labels'],
   features: {
     readings(): readonly Reading[];
@@ -34,7 +43,7 @@ export function startMeasuring(
   idsWithCondition: () => readonly string[],
 ): Measuring {
   const { userMetrics, collectorsOff, mountHelper, isHostRootPartial } = settings.telemetry;
-  const askWithoutHelper = isHostRootPartial ? askOwnMounts(machine) : undefined;
+  const askWithoutHelper = isHostRootPartial ? askOwnMounts(machine, noteUnread) : undefined;
   const mounts = {
     measuredRemotes: settings.telemetry.remoteMounts,
     ask: mountHelper === null ? askWithoutHelper : askMountHelper(mountHelper),

@@ -1,5 +1,5 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Files } from '@starling/telemetry/machine/files';
 import type { NodeServices } from '@starling/telemetry/feature/needs';
 import type { Log, Workload } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';
@@ -29,7 +29,7 @@ type MemberParts = Pick<MemberResources, 'identity' | 'clock' | 'scheduler' | 'r
 export interface NodeResources extends ProcessContext, ProcessServices, MemberParts {
   readonly settings: Settings;
   readonly version: string;
-  readonly machine: Machine;
+  readonly machine: Files;
   /** Returns the files outside both storages that cannot be written now. */
   readonly otherUnsavedFiles?: () => readonly string[];
   /** Null if no setting needs it. */

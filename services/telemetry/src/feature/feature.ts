@@ -10,7 +10,7 @@ import type { Certificates } from '@starling/runtime/certificates';
 import type { Recap } from '../history/format/recap.ts';
 import type { Publish, RecordKind } from '../records/record-kind.ts';
 import type { MeasurementGaps, RecordedValue, SeriesReading } from '../series/series.ts';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import type { State, StateDeclaration } from './state.ts';
 import type { NamedFacts } from '../records/conditions.ts';
 import type { BlindSpots } from '../records/blind-spots.ts';
@@ -45,7 +45,7 @@ export type Started<Extra = unknown> = (RunningFeature & Extra) | Promise<Runnin
 export interface FeatureContext<Settings = unknown> {
   readonly settings: Settings;
   readonly self: OwnNode;
-  readonly machine: Machine;
+  readonly machine: Files;
   readonly network: KnownNetwork;
   /**
    * States this node's value of a kind, for all nodes. State the whole value, changed or not, and do not modify it

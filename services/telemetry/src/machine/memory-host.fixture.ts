@@ -2,7 +2,7 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { VirtualTime } from '../feature/virtual-time.fixture.ts';
 import type { FileStatus, Host, OpenFile, ReadOptions, SpaceAnswer, SystemInfo } from './host.ts';
-import { type Machine, openMachine } from './machine.ts';
+import { type Files, openFiles } from './files.ts';
 
 /** The error has no stack trace, which would take most of the time of a long test. */
 export function systemError(code: string): Error {
@@ -38,8 +38,8 @@ export class MemoryHost implements Host {
   }
 
   /** Returns a new reader of this machine, as a node opens at each start. */
-  open(root = ''): Machine {
-    return openMachine({ host: this, root, clock: this.time, scheduler: this.time.scheduler });
+  open(root = ''): Files {
+    return openFiles({ host: this, root, clock: this.time, scheduler: this.time.scheduler });
   }
 
   read(path: string, { encoding, start = 0 }: ReadOptions = {}): string {

@@ -1,6 +1,5 @@
-/** The settings that decide what a node publishes about its machine. Several features read each setting. */
-import { readBoolean, readDuration, readOneOf, setting } from '@starling/runtime';
-import type { Files } from './files.ts';
+/** The setting that decides which names a node publishes about its machine. Several features read it. */
+import { readOneOf, setting } from '@starling/runtime';
 
 export const consumerSettings = {
   consumers: setting(
@@ -10,43 +9,3 @@ export const consumerSettings = {
     'Publishes the names of the pods, containers, units and processes that use most of this machine, have failed or have changed, and of changed packages; every member can read them. `auto`: unless the node runs in a container without `HOST_ROOT`.',
   ),
 } as const;
-
-export const expectationSettings = {
-  expectations: setting(
-    'EXPECTATIONS',
-    'true',
-    readBoolean,
-    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/detect/ports.md). Every member can read the ports and mount points.',
-  ),
-} as const;
-
-export const graceSettings = {
-  shutdownGraceMs: setting(
-    'SHUTDOWN_GRACE',
-    '5m',
-    readDuration(1_000, 7 * 86_400_000),
-    'How long another node or a service may stay away after a requested stop, as for a reboot, before this node reports it.',
-  ),
-} as const;
-
-/**
- * Returns true if the node may publish the names of workloads. In a container without the host's files, the node sees the
- * whole machine's memory usage but only its own processes, so it would wrongly name itself as the largest consumer.
- */
-export function publishesNames(consumers: 'auto' | 'true' | 'false', { root, host }: Files): boolean {
-  return consumers === 'auto' ? root !== '' || host.system.container === null : consumers === 'true';
-}
-
-/**
- * Returns whether the node watches the machine's network (ports, routes and DNS) and its devices (mounts and links). In
- * Kubernetes, ports come and go with pods, and each pod has its own route and DNS. So a pod watches only devices, and only
- * if it can see the host's files. The devices of a machine that several nodes share belong to none of them.
- */
-export function watchedParts(
-  expectations: boolean,
-  { root, host: { system } }: Files,
-): { readonly network: boolean; readonly devices: boolean } {
-  const isOn = expectations && system.type === 'Linux';
-  if (system.ownAddress !== undefined) return { network: isOn, devices: false };
-  return { network: isOn && system.container !== 'pod', devices: isOn && (system.container !== 'pod' || root !== '') };
-}

@@ -4,7 +4,7 @@
  * A collector may throw: `Unmeasurable` lists the collector as not measured, and any other error is a condition.
  */
 import type { AskMounts } from '../machine/host.ts';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import type { CgroupUsage } from './cgroup.ts';
 import type { Measurement } from './reading.ts';
 import { sourceId } from './source-states.ts';
@@ -13,9 +13,9 @@ import { type Outcome, outcomeOfError, Poller, type SourceReport, type TimeLimit
 /** One measurement for each metric that this machine has, and a report for each part that can fail alone, such as a mount. */
 export type Collected = readonly (Measurement | SourceReport)[];
 
-export interface MeasuredMachine extends Machine {
+export interface MeasuredMachine extends Files {
   /** The files of this process, which the files of a host do not show. */
-  readonly ownProcess: Machine;
+  readonly ownProcess: Files;
   /** Reads the control group of this process. */
   readonly readCgroup: () => CgroupUsage;
   readonly mounts?: MountAccess | undefined;

@@ -1,12 +1,12 @@
 /** Which disks and network interfaces to count. The kernel knows how they depend on one another; their names do not tell. */
 import { basename } from 'node:path';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 
 /** Where the kernel keeps devices without a parent, and the disks that NVMe multipath adds on top of the paths to a disk. */
 const virtualDevice = /\/devices\/virtual\/(?:block|net|nvme-subsystem)\//;
 
 /** Hardware has a parent device: a disk controller, a bus or a hypervisor. */
-function isHardware({ readLink, stat }: Machine, path: string): boolean {
+function isHardware({ readLink, stat }: Files, path: string): boolean {
   const target = readLink(path);
   return target === '' ? stat(`${path}/device`) !== null : !virtualDevice.test(target);
 }
@@ -15,7 +15,7 @@ function isHardware({ readLink, stat }: Machine, path: string): boolean {
  * Returns the disks among the devices of /proc/diskstats. Partitions and devices on top of disks (RAID, LVM, loop, NVMe
  * multipath) would count the same data again.
  */
-export function findDisks(names: readonly string[], machine: Machine): readonly string[] {
+export function findDisks(names: readonly string[], machine: Files): readonly string[] {
   const pathOf = (name: string) => `/sys/block/${name.replaceAll('/', '!')}`;
   const whole = names.filter((name) => machine.stat(pathOf(name)) !== null);
   if (whole.length === 0) {
@@ -40,7 +40,7 @@ function diskOfPartition(name: string): string | undefined {
  * Returns the interfaces in /proc/net/dev that connect this machine. Loopback, and interfaces on top of others
  * (bridges, bonds, tunnels, VLANs), would count the same data again.
  */
-export function findInterfaces(names: readonly string[], machine: Machine): readonly string[] {
+export function findInterfaces(names: readonly string[], machine: Files): readonly string[] {
   const pathOf = (name: string) => `/sys/class/net/${name}`;
   const masterOf = (name: string) => basename(machine.readLink(`${pathOf(name)}/master`));
   const lowersOf = (name: string) =>

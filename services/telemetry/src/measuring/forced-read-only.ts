@@ -5,7 +5,7 @@
  * asks whether the kernel has recorded an error since the file system was mounted, and whether that error stops writes.
  */
 import { basename } from 'node:path';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import type { Mount } from '../machine/mount-table.ts';
 
 interface Ext4Mount {
@@ -26,11 +26,11 @@ const readOnlyErrorCode = '8';
 const survivedMs = 30_000;
 
 export class ForcedReadOnly {
-  readonly #machine: Machine;
+  readonly #machine: Files;
   /** The mounted ext4 file systems by device number. Null before the first reading. */
   #known: ReadonlyMap<string, Ext4Mount> | null = null;
 
-  constructor(machine: Machine) {
+  constructor(machine: Files) {
     this.#machine = machine;
   }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { TimerScheduler } from '@starling/runtime';
 import type { Host } from '../machine/host.ts';
-import { type Machine as Reader, openMachine } from '../machine/machine.ts';
+import { type Files, openFiles } from '../machine/files.ts';
 import { openSystemHost } from '../machine/system-host.ts';
 import { metricId } from '@starling/gossip';
 import { startSystemTimer } from '../../../network/src/clock.ts';
@@ -16,21 +16,21 @@ import type { Reading } from '../feature/feature.ts';
 /**
  * Reads the real files below `root`, in real or mocked time. The control group of this process is read below `ownRoot`.
  */
-export function readerAt(root = '', ownRoot = root): Reader {
+export function readerAt(root = '', ownRoot = root): Files {
   const clock = { now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }) };
   const system = openSystemHost();
   const host: Host = {
     ...system,
     read: (path, options) => system.read(/^\/(?:proc|sys)\//.test(path) ? ownRoot + path : path, options),
   };
-  return openMachine({ host, root, clock, scheduler: new TimerScheduler(clock, startSystemTimer) });
+  return openFiles({ host, root, clock, scheduler: new TimerScheduler(clock, startSystemTimer) });
 }
 
 /** The monotonic time stands still, so that a reading waits for each source however slow the test's machine is. */
 export function telemetryAt(root = '', options: TelemetryOptions = {}): Telemetry {
   const clock = { now: () => ({ monotonicMs: 0, wallMs: Date.now() }) };
   const scheduler = new TimerScheduler(clock, () => ({ cancel: () => undefined }));
-  return openTelemetry(openMachine({ host: readerAt(root).host, root, clock, scheduler }), options);
+  return openTelemetry(openFiles({ host: readerAt(root).host, root, clock, scheduler }), options);
 }
 
 export class Machine {

@@ -1,7 +1,7 @@
 /** Asks file systems for their space, so that a mount that hangs costs only its own values. */
 import { setImmediate } from 'node:timers/promises';
 import type { AskMounts, Space } from '../machine/host.ts';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import { toByteString } from '../machine/mount-table.ts';
 import type { FileSystem } from './mounts.ts';
 import { type Outcome, outcomeOfError, Poller, type TimeLimits } from './source.ts';
@@ -13,14 +13,14 @@ const noAnswer = { state: 'failed', reason: 'it does not answer', isTimeout: tru
 
 /** Asks all mounts with one request. If that takes long, it asks each alone, until the mount answers in time again. */
 export class MountProber {
-  readonly #machine: Machine;
+  readonly #machine: Files;
   readonly #closing: AbortSignal;
   readonly #ask: AskMounts;
   readonly #limits: TimeLimits;
   /** By mount point. */
   readonly #suspects = new Map<string, Poller<Space | null>>();
 
-  constructor(machine: Machine, closing: AbortSignal, ask?: AskMounts, limits: TimeLimits = mountLimits) {
+  constructor(machine: Files, closing: AbortSignal, ask?: AskMounts, limits: TimeLimits = mountLimits) {
     this.#machine = machine;
     this.#closing = closing;
     this.#ask = ask ?? ((paths, cancelled) => machine.host.statfs(paths, cancelled));

@@ -2,7 +2,7 @@
  * Measures how many of the local ports the connections to one destination take. Without a free port, `connect` fails with
  * EADDRNOTAVAIL, and no counter of the kernel records that failure.
  */
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import { sum } from './counters.ts';
 import { words } from '../machine/proc.ts';
 
@@ -15,10 +15,10 @@ const timeWaitState = '06';
 const loopback = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000):/;
 
 export class OutgoingPorts {
-  readonly #machine: Machine;
+  readonly #machine: Files;
   #latest: { readonly used: number; readonly atMs: number } | null = null;
 
-  constructor(machine: Machine) {
+  constructor(machine: Files) {
     this.#machine = machine;
   }
 

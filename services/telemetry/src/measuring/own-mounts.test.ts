@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { askPath } from '../machine/statfs.ts';
 import type { Space } from '../machine/host.ts';
 import { Unmeasurable } from '../machine/errors.ts';
-import { ReadResults } from '../machine/read-results.ts';
 import { askOwnMounts } from './own-mounts.ts';
 
 const tableOf = (mounts: Readonly<Record<string, string>>): string =>
@@ -17,12 +16,14 @@ const ofMachine = { '/': '8:1', '/var/lib/kubelet': '8:16', '/var/lib/containerd
 const volume = '/var/lib/kubelet/pods/5f1c0a9e-3b7d-2c48-5f1c-0a9e3b7d2c48/volumes/kubernetes.io~csi/pvc-1/mount';
 
 async function measure(mounts: Readonly<Record<string, string>>): Promise<unknown[]> {
-  const reads = new ReadResults();
   const told: unknown[] = [];
-  reads.onResult((_what, reason) => told.push(reason));
   const read = (path: string): string => (path.endsWith('mountinfo') ? tableOf(mounts) : '');
-  const machine = { root: '/host', reads, read, host: { read: () => tableOf(ofPod) } };
-  const ask = askOwnMounts(machine, async (path) => new Error(path));
+  const machine = { root: '/host', read, host: { read: () => tableOf(ofPod) } };
+  const ask = askOwnMounts(
+    machine,
+    (_what, reason) => told.push(reason),
+    async (path) => new Error(path),
+  );
   const paths = Object.keys(mounts).map((mountpoint) => `/host${mountpoint}`);
   const answers = await ask(paths, new AbortController().signal);
   return [...answers.map((answer) => (answer instanceof Unmeasurable ? 'unseen' : (answer as Error).message)), ...told];

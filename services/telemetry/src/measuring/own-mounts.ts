@@ -5,7 +5,7 @@
  */
 import type { AskMounts, SpaceAnswer } from '../machine/host.ts';
 import { askPath } from '../machine/statfs.ts';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import { readRawMounts, toByteString } from '../machine/mount-table.ts';
 import { Unmeasurable } from '../machine/errors.ts';
 import { type FileSystem, findFileSystems } from './mounts.ts';
@@ -14,8 +14,12 @@ import { volumeOf } from './volumes.ts';
 const reason = 'the pod does not mount it; set node.access=full';
 const bootPartition = /^\/(?:boot|efi)(?:\/|$)/;
 
+/** Is told after each attempt why a part of the machine cannot be read. The reason is null if the part has been read whole. */
+export type NoteUnread = (what: string, reason: string | null) => void;
+
 export function askOwnMounts(
-  machine: Pick<Machine, 'root' | 'read' | 'reads'> & { readonly host: Pick<Machine['host'], 'read'> },
+  machine: Pick<Files, 'root' | 'read'> & { readonly host: Pick<Files['host'], 'read'> },
+  noteUnread?: NoteUnread,
   ask: (path: string) => Promise<SpaceAnswer> = askPath,
 ): AskMounts {
   return async (paths) => {
@@ -29,7 +33,7 @@ export function askOwnMounts(
     const imageDevice = deviceAt(/\bupperdir=([^,]+)/.exec(visible.get('/')?.options ?? '')?.[1], fileSystems);
     if (imageDevice !== undefined && !ownPaths.has(imageDevice)) ownPaths.set(imageDevice, '/');
     const isMissed = fileSystems.some((found) => holdsData(found) && !ownPaths.has(found.mounts[0]?.device ?? ''));
-    machine.reads.note('PersistentVolumes and further disks', isMissed ? 'they need node.access=full' : null);
+    noteUnread?.('PersistentVolumes and further disks', isMissed ? 'they need node.access=full' : null);
     const devices = new Map(
       fileSystems.flatMap(({ mounts }) =>
         mounts.map(({ mountpoint, device }) => [toByteString(machine.root) + mountpoint, device]),

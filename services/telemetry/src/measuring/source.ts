@@ -1,6 +1,6 @@
 /** A source is whatever yields values and can fail by itself: a collector, a mount, a sensor, a text file, an exporter. */
 import { withDeadline } from '@starling/runtime';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import { NoAnswerError, reasonOf, Unmeasurable } from '../machine/errors.ts';
 
 export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter' | 'selection';
@@ -38,7 +38,7 @@ export function outcomeOfError(error: unknown, durationMs: number): Outcome<neve
   return { state, reason: reasonOf(error), ...(error instanceof NoAnswerError && { isTimeout: true }), durationMs };
 }
 
-export type Timing = Pick<Machine, 'clock' | 'scheduler'>;
+export type Timing = Pick<Files, 'clock' | 'scheduler'>;
 
 export interface TimeLimits {
   /** A reading waits so long for a source, and then continues with the source's previous outcome. */

@@ -1,5 +1,5 @@
 /** Measures this machine and this process, and reads the metrics of users. */
-import { type Machine, openMachine } from '../machine/machine.ts';
+import { type Files, openFiles } from '../machine/files.ts';
 import { metricId, type Result } from '@starling/gossip';
 import { type Log, readList } from '@starling/runtime';
 import { openCgroup } from './cgroup.ts';
@@ -45,11 +45,11 @@ export interface TelemetryOptions {
 
 const noUserMetrics: UserMetrics = { measurements: [], reports: [] };
 
-export function openTelemetry(machine: Machine, options: TelemetryOptions = {}): Telemetry {
+export function openTelemetry(machine: Files, options: TelemetryOptions = {}): Telemetry {
   const { collectorsOff = [], limits = collectorLimits, readUserMetrics, mounts } = options;
   const monotonicMs = (): number => machine.clock.now().monotonicMs;
   const wallMs = (): number => machine.clock.now().wallMs;
-  const ownProcess = openMachine({ ...machine, root: '' });
+  const ownProcess = openFiles({ ...machine, root: '' });
   const files = { ...machine, ownProcess, readCgroup: openCgroup(ownProcess.read), mounts };
   const closing = new AbortController();
   const runners = (options.collectors ?? collectors)

@@ -1,7 +1,7 @@
 /** Metrics that users add: from text files, and from exporters on this machine. */
 import { formatCount, maxTimeMs } from '@starling/contract';
 import { join } from 'node:path';
-import type { Machine } from '../machine/machine.ts';
+import type { Files } from '../machine/files.ts';
 import { setImmediate } from 'node:timers/promises';
 import { jobMetrics, openRunMetric } from './job-runs.ts';
 import {
@@ -95,7 +95,7 @@ interface Round {
  */
 export function userMetricCollector(
   { directory, exporters, selected }: UserMetricSources,
-  machine: Machine,
+  machine: Files,
   limits: TimeLimits = sourceLimits,
 ): (closing: AbortSignal) => Promise<UserMetrics> {
   const selection = new ScrapeSelection(selected);
@@ -150,7 +150,7 @@ function derivedCountersOf(measurements: readonly Measurement[], untyped: Untype
   });
 }
 
-function directoryReader(directory: string, limits: TimeLimits, machine: Machine): SourceReader {
+function directoryReader(directory: string, limits: TimeLimits, machine: Files): SourceReader {
   const listing = new Poller(() => machine.host.listAsync(directory), limits, machine);
   let pollers = new Map<string, Poller<MetricsText>>();
   let rest = wholeBudget;
@@ -207,7 +207,7 @@ function exporterReader(
   urls: readonly string[],
   selected: ScrapeSelection,
   limits: TimeLimits,
-  machine: Machine,
+  machine: Files,
 ): SourceReader {
   let rest = wholeBudget;
   // The query may contain a secret.

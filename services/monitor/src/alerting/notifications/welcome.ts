@@ -9,7 +9,7 @@ import { readText, setting } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { completeFinding } from '../../core/findings/finder.ts';
 import { entrancesKind } from '../../records/entrances/record.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Sink } from './addresses.ts';
 import type { Notification } from './message.ts';

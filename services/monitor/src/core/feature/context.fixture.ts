@@ -4,15 +4,17 @@ import {
   contextOf as telemetryContextOf,
   type ContextParts as TelemetryParts,
 } from '../../../../telemetry/src/feature/context.fixture.ts';
-import type { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { openMachine } from '../../machine/machine.ts';
 import type { FeatureContext, OwnMachine } from './feature.ts';
 
 export type ContextParts<Settings> = TelemetryParts<Settings> & { readonly machine?: Partial<OwnMachine> };
 
 export function contextOf<Settings = NoSettings>(
   parts: ContextParts<Settings> = {},
-  directory?: MemoryDirectory,
+  directory = new MemoryDirectory(new VirtualTime()),
 ): FeatureContext<Settings> {
   const context = telemetryContextOf(parts, directory);
-  return { ...context, machine: { cluster: () => null, ...context.machine } };
+  const machine = openMachine(telemetryContextOf({}, directory).machine);
+  return { ...context, machine: { cluster: () => null, ...machine, ...parts.machine } };
 }

@@ -13,7 +13,7 @@ import type {
 } from '@starling/telemetry/feature/feature';
 import type { ApiServerProbe } from '../../platform/kubernetes/api-server.ts';
 import type { Cluster } from '../../platform/kubernetes/cluster.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import type { Graph } from '../causes/graph.ts';
 import type { TestTimeOf } from '../causes/harm-search.ts';
 import type { GraphSource, Subject } from '../causes/subject.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { watchFile } from './watch-file.ts';
 
 it('a watched file is passed on at the start and once after each change, but not while it is half written', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { contextOf } from '../feature/context.fixture.ts';
 import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.ts';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { conditionsFeature } from './node.ts';
 import { conditionsKind } from '@starling/telemetry/records/conditions';

@@ -3,10 +3,10 @@
  * container's own interfaces, which a container with NET_ADMIN could give any address.
  */
 import { BlockList, isIPv4 } from 'node:net';
-import type { ContainerEngine } from '@starling/telemetry/machine/container-engine';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import type { ContainerEngine } from '../../machine/container-engine.ts';
+import type { ListedContainer } from '../../machine/engine-api.ts';
+import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { readDeclaration } from './declaration.ts';
 import { badLabel, type Obstacle, type Page, type Target, unreadable } from './target.ts';
 

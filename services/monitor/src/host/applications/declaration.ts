@@ -8,7 +8,7 @@
  */
 import type { Result } from '@starling/gossip';
 import type { PodEndpoint } from '../../platform/kubernetes/cluster.ts';
-import { maxMetricsLabelLength, metricsLabel, type MetricsLabels } from '@starling/telemetry/machine/metrics-labels';
+import { maxMetricsLabelLength, metricsLabel, type MetricsLabels } from '../../machine/metrics-labels.ts';
 
 export interface Declaration {
   readonly port: number;

@@ -1,6 +1,6 @@
 /** Reads the page of one container or pod, and turns its lines into samples. */
 import { metricId, type MetricDefinition } from '@starling/gossip';
-import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
+import { withoutAddresses } from '../../machine/masked-addresses.ts';
 import type { Probes } from '../../platform/probes/probes.ts';
 import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
 import { UntypedCounters } from '@starling/telemetry/measuring/untyped-counters';

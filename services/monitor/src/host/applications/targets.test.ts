@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { OwnPod } from '../../platform/kubernetes/cluster.ts';
-import { parseContainers } from '@starling/telemetry/machine/engine-api';
+import { parseContainers } from '../../machine/engine-api.ts';
 import { type ContainerHost, findContainerTargets } from './container-targets.ts';
 import { readDeclaration } from './declaration.ts';
 import { findPodTargets } from './pod-targets.ts';

@@ -1,7 +1,7 @@
 /** Reads the resource usage of a control group, for cgroup v1 and v2. All values include the group's children. */
 import { fieldOf } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { hierarchyOf } from '@starling/telemetry/machine/workloads';
+import type { Machine } from '../../machine/machine.ts';
+import { hierarchyOf } from '../../machine/workloads.ts';
 
 export interface Usage {
   readonly cpuSeconds: number;

@@ -6,7 +6,7 @@ import { formatMetric } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Resource, TopConsumers } from './record.ts';
 import { parseCpuSeconds, parseMemory } from '@starling/telemetry/machine/proc';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /** The whole machine's usage: CPUs, bytes of memory, and bytes of I/O per second. A value is 0 if it is unknown. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { FailedUnits } from './failed-units.ts';
 
 /** Returns a function that scans while the given units have failed, or while `systemctl` fails with the given error. */

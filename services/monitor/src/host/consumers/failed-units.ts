@@ -4,10 +4,10 @@
  */
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { gauge } from '@starling/telemetry/series/series';
-import { endingOfUnit } from '@starling/telemetry/machine/endings';
-import type { Systemd, UnitProperties, Units } from '@starling/telemetry/machine/systemd';
-import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
-import { describeResult } from '@starling/telemetry/machine/unit-results';
+import { endingOfUnit } from '../../machine/endings.ts';
+import type { Systemd, UnitProperties, Units } from '../../machine/systemd.ts';
+import { publicUnitName, purposeOf } from '../../machine/unit-names.ts';
+import { describeResult } from '../../machine/unit-results.ts';
 import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { formatLimit } from '@starling/telemetry/machine/unit-results';
+import { formatLimit } from '../../machine/unit-results.ts';
 import type { Kill } from './oom-kills.ts';
 import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 

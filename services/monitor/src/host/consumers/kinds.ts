@@ -1,7 +1,7 @@
 /** The default rules about a machine's workloads: OOM kills at a memory limit, and failed or throttled systemd units. */
 import { happened, inState } from '@starling/contract';
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { statementOfFailedUnit } from './unit-statement.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.ts';
+import { MachineTree } from '../../machine/machine-tree.fixture.ts';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { ConsumerMonitor } from './monitor.ts';
 

@@ -9,8 +9,8 @@ import type { Consumer, Resource, TopConsumers } from './record.ts';
 import { type Scan, Scanner } from './scanner.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { fieldOf } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { isDeletedPod, manyWorkloads } from '@starling/telemetry/machine/workloads';
+import type { Machine } from '../../machine/machine.ts';
+import { isDeletedPod, manyWorkloads } from '../../machine/workloads.ts';
 import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /**

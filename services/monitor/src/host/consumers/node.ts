@@ -15,7 +15,7 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { scanIntervalMs } from '../../machine/machine.ts';
 import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.ts';
 import { ConsumerMonitor, minIntervalMs } from './monitor.ts';
 import { consumersKind, type TopConsumers } from './record.ts';
@@ -24,7 +24,8 @@ import { listHostServices } from './service-listing.ts';
 import { addServiceMetrics, ServiceSeries } from './service-series.ts';
 import { knownServices, publishServices } from './services.ts';
 import { currentViewOf } from '../../core/findings/finder.ts';
-import { consumerSettings as settings, publishesNames } from '@starling/telemetry/machine/settings';
+import { consumerSettings as settings } from '@starling/telemetry/machine/settings';
+import { publishesNames } from '../../machine/settings.ts';
 
 /**
  * How long an OOM kill at a container's or service's memory limit is reported by default. The rule `out-of-memory` can

@@ -1,9 +1,9 @@
 /**
  * Decides which workload an OOM kill hit, and whether the machine ran out of memory or the workload reached its limit.
  */
-import type { Units } from '@starling/telemetry/machine/systemd';
-import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
-import { endedAtMs, memoryLimitOf } from '@starling/telemetry/machine/unit-results';
+import type { Units } from '../../machine/systemd.ts';
+import { publicUnitName, purposeOf } from '../../machine/unit-names.ts';
+import { endedAtMs, memoryLimitOf } from '../../machine/unit-results.ts';
 import type { GroupUsage, MemoryEvents } from './cgroups.ts';
 
 export interface Victim {

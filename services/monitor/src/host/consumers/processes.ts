@@ -1,8 +1,8 @@
 /** Measures the processes that belong to no pod, container or service, such as the processes of a login session. */
 import type { Usage } from './cgroups.ts';
 import { fieldOf } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { workloadInPath } from '@starling/telemetry/machine/workloads';
+import type { Machine } from '../../machine/machine.ts';
+import { workloadInPath } from '../../machine/workloads.ts';
 
 export interface ProcessUsage extends Usage {
   /** The process id and start time, which together are unique within one boot. */

@@ -1,6 +1,6 @@
 /** Remembers in which of the last 30 minutes each service of this machine ran. The history is not stored. */
 import { minuteMs } from '@starling/contract';
-import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
+import { isContainerUnit } from '../../machine/unit-names.ts';
 import { historyMinutes, type ServiceRow } from './services-record.ts';
 
 /** A systemd service that ends sooner is probably a task of a timer, and leaves the list with its end. */

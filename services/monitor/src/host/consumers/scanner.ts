@@ -6,8 +6,8 @@ import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usa
 import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.ts';
 import { LooseProcesses } from './processes.ts';
 import { type Consumer, maxConsumers, type Resource } from './record.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import type { Workload } from '@starling/telemetry/machine/workloads';
+import type { Machine } from '../../machine/machine.ts';
+import type { Workload } from '../../machine/workloads.ts';
 
 export interface Scan {
   /**

@@ -6,9 +6,9 @@ import { decodeContainer, decodeUnit, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
-import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import { purposeOf, serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { workloadOfPod } from '../../machine/pod-names.ts';
+import type { ListedContainer } from '../../machine/engine-api.ts';
+import { purposeOf, serviceNameOf } from '../../machine/unit-names.ts';
 import type { ServiceUsage } from './scanner.ts';
 
 const cpuMetric = 'starling.service.cpu.time';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { newRun } from '@starling/telemetry/machine/container-runs';
-import { parseContainers } from '@starling/telemetry/machine/engine-api';
+import { newRun } from '../../machine/container-runs.ts';
+import { parseContainers } from '../../machine/engine-api.ts';
 import { serviceRows } from './services.ts';
 
 it('the list has containers and services with their usage, the failed ones first, and no pods or housekeeping', () => {

@@ -1,10 +1,10 @@
 /** Lists the containers and the systemd services of this machine for its page. */
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
-import { endingOfContainer } from '@starling/telemetry/machine/endings';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import type { Units } from '@starling/telemetry/machine/systemd';
-import { isContainerUnit, publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
+import type { ContainerRun } from '../../machine/container-runs.ts';
+import { endingOfContainer } from '../../machine/endings.ts';
+import type { ListedContainer } from '../../machine/engine-api.ts';
+import type { Units } from '../../machine/systemd.ts';
+import { isContainerUnit, publicUnitName, purposeOf } from '../../machine/unit-names.ts';
 import type { RunHistory } from './run-history.ts';
 import type { ServiceUsage } from './scanner.ts';
 import { maxServiceRows, type ServiceRow, servicesKind } from './services-record.ts';

@@ -1,7 +1,7 @@
 /** Words a failed systemd unit by its result, such as `redis on db-1 was killed (signal 9)`. */
 import { happened, type Statement } from '@starling/contract';
 import type { RuleFacts } from '../../core/findings/finding-kind.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 
 /** The values of a unit's `Result` (systemd.exec(5), `$SERVICE_RESULT`). */
 const unitResults: ReadonlyMap<string, string> = new Map(

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Finding, firstCommandOf } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type ContainerRun, runAfter, runAsListed } from '@starling/telemetry/machine/container-runs';
-import { endingOfContainer } from '@starling/telemetry/machine/endings';
-import { parseContainers, parseEvent, parseLog } from '@starling/telemetry/machine/engine-api';
+import { type ContainerRun, runAfter, runAsListed } from '../../machine/container-runs.ts';
+import { endingOfContainer } from '../../machine/endings.ts';
+import { parseContainers, parseEvent, parseLog } from '../../machine/engine-api.ts';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { faultOf } from './faults.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ContainerRun, newRun, runAsListed } from '@starling/telemetry/machine/container-runs';
-import { parseContainers } from '@starling/telemetry/machine/engine-api';
+import { type ContainerRun, newRun, runAsListed } from '../../machine/container-runs.ts';
+import { parseContainers } from '../../machine/engine-api.ts';
 import { afterBoot, ExpectedServices } from './expected-services.ts';
 
 /** Each word is the state of a service in the engine's list, and the way in which its run has ended. */

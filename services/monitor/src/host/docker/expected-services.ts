@@ -5,9 +5,9 @@
  */
 import { groupBy } from '@starling/contract';
 import type { ContainerAbsence } from '../../records/container-states.ts';
-import { type ContainerRun, isServiceRun } from '@starling/telemetry/machine/container-runs';
-import { endingOfContainer } from '@starling/telemetry/machine/endings';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import { type ContainerRun, isServiceRun } from '../../machine/container-runs.ts';
+import { endingOfContainer } from '../../machine/endings.ts';
+import type { ListedContainer } from '../../machine/engine-api.ts';
 
 /** Times are Unix times. */
 export interface ExpectedService {

@@ -3,9 +3,9 @@ import { happened, inState, listOf, type Statement, timeless, withRemark } from 
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { type ContainerAbsence, type ContainerFault, containerStatesKind } from '../../records/container-states.ts';
-import { type ContainerRun, type Exit, isServiceRun, longRunMs } from '@starling/telemetry/machine/container-runs';
-import { endingOfContainer } from '@starling/telemetry/machine/endings';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { type ContainerRun, type Exit, isServiceRun, longRunMs } from '../../machine/container-runs.ts';
+import { endingOfContainer } from '../../machine/endings.ts';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 /** An engine reports the end of a container shortly before the stop or the removal that has caused the end. */

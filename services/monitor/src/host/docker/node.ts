@@ -2,7 +2,7 @@
  * Reports the containers of Docker and Podman that crash, are unhealthy or stay away (docs/detect/containers.md).
  *
  * With `STARLING_DOCKER`, the machine's reader knows each container by its Compose service or its name, and how its last run has ended
- * (services/telemetry/src/machine/container-engine.ts). A container is then a `unit` of the graph, so ports, edges, changes and the examination
+ * (services/monitor/src/machine/container-engine.ts). A container is then a `unit` of the graph, so ports, edges, changes and the examination
  * treat the container like a systemd unit. This feature publishes the containers in trouble (faults.ts):
  *
  *     nas: shop/db was killed for lack of memory (exit code 137)
@@ -15,14 +15,15 @@ import type { Task } from '@starling/runtime';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { type ContainerStates, containerStatesKind } from '../../records/container-states.ts';
-import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
+import type { ContainerRun } from '../../machine/container-runs.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { NetworkNamespaces } from '@starling/telemetry/machine/network-namespaces';
-import { consumerSettings, graceSettings, publishesNames } from '@starling/telemetry/machine/settings';
-import { hasListenerIn, readListeners } from '@starling/telemetry/machine/sockets';
-import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
-import type { Workload } from '@starling/telemetry/machine/workloads';
+import { scanIntervalMs } from '../../machine/machine.ts';
+import { NetworkNamespaces } from '../../machine/network-namespaces.ts';
+import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { graceSettings, publishesNames } from '../../machine/settings.ts';
+import { hasListenerIn, readListeners } from '../../machine/sockets.ts';
+import { isContainerUnit } from '../../machine/unit-names.ts';
+import type { Workload } from '../../machine/workloads.ts';
 import { afterBoot, ExpectedServices } from './expected-services.ts';
 import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.ts';
 import { containerRunsFile, type StoredRuns } from './stored.ts';

@@ -1,5 +1,5 @@
 /** The file that preserves how containers have ended, because the engine does not say that twice. */
-import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
+import type { ContainerRun } from '../../machine/container-runs.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { ExpectedService } from './expected-services.ts';
 

@@ -3,7 +3,7 @@
  * waiting connections, so a port counts as stalled only if the same connection is still waiting half a minute later and
  * no other connection was accepted, or if its processes were stopped for that time.
  */
-import type { Listener } from '@starling/telemetry/machine/sockets';
+import type { Listener } from '../../machine/sockets.ts';
 
 /**
  * The kernel's connection table is expensive to read, so it is read only after an accept queue has not shrunk for this

@@ -4,8 +4,8 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type ContainerRun, isServiceRun } from '@starling/telemetry/machine/container-runs';
-import { type Ending, endingOfContainer, endings } from '@starling/telemetry/machine/endings';
+import { type ContainerRun, isServiceRun } from '../../machine/container-runs.ts';
+import { type Ending, endingOfContainer, endings } from '../../machine/endings.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface ServiceEnding {

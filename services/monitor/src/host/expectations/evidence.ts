@@ -11,7 +11,7 @@ import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { containerStatesKind } from '../../records/container-states.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';
 import { endingsKind } from './endings.ts';
 import { type Expectation, expectationsKind, maxNameBytes } from './record.ts';

@@ -4,7 +4,7 @@
  */
 import { inState, type Statement } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
 import { endOfStalledPort } from './outcome.ts';
 

@@ -3,7 +3,7 @@
  * logic applies to ports, mounts, routes, DNS resolvers and network links. The ledger does no I/O and has no clock.
  */
 import { minuteMs } from '@starling/contract';
-import { scanJitterMs } from '@starling/telemetry/machine/machine';
+import { scanJitterMs } from '../../machine/machine.ts';
 import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.ts';
 
 /**

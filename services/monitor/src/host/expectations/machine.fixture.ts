@@ -7,15 +7,16 @@ import { ruleOf } from '../../core/rules/overflow.ts';
 import { defaultRules } from '../../core/rules/rules.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { DnsResult } from '../../platform/probes/dns.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import type { Machine } from '../../machine/machine.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
+import { systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { ResolverObserver } from './resolvers.ts';
 import { ExpectationMonitor } from './monitor.ts';
 import { expectationKinds } from './record.ts';
 import { expectationsFile, type StoredExpectations } from './stored.ts';
-import type { UnitProperties } from '@starling/telemetry/machine/systemd';
+import type { UnitProperties } from '../../machine/systemd.ts';
 
 export interface Socket {
   readonly cgroup?: string;

@@ -1,8 +1,8 @@
 /** Observes the mounts that hold data, and whether their file systems still answer. */
 import { truncateText } from '@starling/gossip/format';
 import { withDeadline } from '@starling/runtime';
-import { type DataMounts, diskType, isAutomount, isOnDemand } from '@starling/telemetry/machine/data-mounts';
-import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
+import { type DataMounts, diskType, isAutomount, isOnDemand } from '../../machine/data-mounts.ts';
+import type { Inventory, Machine } from '../../machine/machine.ts';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.ts';
 import type { Observer } from './observer.ts';
 import { maxNameBytes } from './record.ts';

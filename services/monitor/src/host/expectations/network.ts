@@ -2,7 +2,7 @@
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { Sustained } from '../../platform/sustained.ts';
 import { earnMs, type Entry, type Sighting } from './ledger.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import type { Observer } from './observer.ts';
 
 /** Matches a default route. The capture groups are the route's interface and flags. */

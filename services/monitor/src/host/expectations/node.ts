@@ -14,13 +14,9 @@ import type { Task, ValidSettingValues } from '@starling/runtime';
 import { parseSubject, subjectId } from '../../core/causes/subject.ts';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import {
-  consumerSettings,
-  expectationSettings,
-  graceSettings,
-  watchedParts,
-} from '@starling/telemetry/machine/settings';
+import { scanIntervalMs } from '../../machine/machine.ts';
+import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { expectationSettings, graceSettings, watchedParts } from '../../machine/settings.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 import type { State } from '@starling/telemetry/feature/state';
 import { entrancesKind, hostScope } from '../../records/entrances/record.ts';

@@ -1,4 +1,4 @@
-import type { Inventory } from '@starling/telemetry/machine/machine';
+import type { Inventory } from '../../machine/machine.ts';
 import type { Entry, Sighting, AbsenceVerdict } from './ledger.ts';
 import type { ExpectationKind } from './record.ts';
 

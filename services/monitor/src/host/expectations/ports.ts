@@ -1,11 +1,11 @@
 /** Observes the listening ports. The observer reads what the kernel reports, and never connects to a port. */
-import { type Ending, endingOfContainer, endingOfUnit } from '@starling/telemetry/machine/endings';
-import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
-import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
-import { stateOfGroup } from '@starling/telemetry/machine/processes';
-import { readWaitingPeers } from '@starling/telemetry/machine/sockets';
-import type { UnitProperties } from '@starling/telemetry/machine/systemd';
-import { purposeOf } from '@starling/telemetry/machine/unit-names';
+import { type Ending, endingOfContainer, endingOfUnit } from '../../machine/endings.ts';
+import type { Inventory, Machine } from '../../machine/machine.ts';
+import { isContainerRuntime } from '../../machine/port-owners.ts';
+import { stateOfGroup } from '../../machine/processes.ts';
+import { readWaitingPeers } from '../../machine/sockets.ts';
+import type { UnitProperties } from '../../machine/systemd.ts';
+import { purposeOf } from '../../machine/unit-names.ts';
 import { portFaults } from '../../records/served-ports.ts';
 import { AcceptQueues } from './accept-queues.ts';
 import { type ContainerLoops, maxContainers } from './container-loops.ts';

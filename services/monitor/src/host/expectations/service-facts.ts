@@ -6,8 +6,8 @@ import { factsOf, type Finding, isServiceName, printable } from '@starling/contr
 import { parseSubject, type Subject } from '../../core/causes/subject.ts';
 import { type FinderView, withStatement } from '../../core/findings/finder.ts';
 import { isAbsence, isLateness, kindOf } from '../../core/findings/finding-kinds.ts';
-import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
-import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { isContainerRuntime } from '../../machine/port-owners.ts';
+import { isContainerUnit, serviceNameOf } from '../../machine/unit-names.ts';
 import { isEndingUnknown } from '../../records/earlier-texts.ts';
 import { endingsKind } from './endings.ts';
 import { portUnitsKind } from './evidence.ts';

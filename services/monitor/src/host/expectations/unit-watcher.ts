@@ -2,8 +2,8 @@
  * Finds services that systemd restarts again and again. systemd never marks such a unit as `failed` if its restarts are
  * a few seconds apart. The check is cheap while no unit starts or stops.
  */
-import type { Inventory } from '@starling/telemetry/machine/machine';
-import type { Systemd, UnitProperties } from '@starling/telemetry/machine/systemd';
+import type { Inventory } from '../../machine/machine.ts';
+import type { Systemd, UnitProperties } from '../../machine/systemd.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 /**

@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.ts';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { openFiles } from '@starling/telemetry/machine/files';
+import { openMachine } from '../../machine/machine.ts';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { openFileCounter, ProcessLimits } from './process-limits.ts';
 
 function limitsOf(
@@ -64,7 +65,7 @@ it.runIf(isLinux)(`a real process that has used up its open files is found${linu
   const child = spawn('bash', ['-c', script]);
   onTestFinished(() => void child.kill());
   await new Promise((resolve) => child.stdout.once('data', resolve));
-  const machine = openMachine({ ...new MemoryHost().open(), host: openSystemHost() });
+  const machine = openMachine(openFiles({ ...new MemoryHost().open(), host: openSystemHost() }));
   expect(summary(new ProcessLimits(machine, openFileCounter(machine), true))).toContainEqual([
     'bash',
     1,

@@ -2,9 +2,9 @@
  * Finds the processes that are near their limit of open files, and the workloads that are near their limit of tasks.
  */
 import { formatCount } from '@starling/contract';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
-import { hierarchyOf, type Workload } from '@starling/telemetry/machine/workloads';
+import { hierarchyOf, type Workload } from '../../machine/workloads.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 
 interface Usage {

@@ -3,7 +3,7 @@ import { ConditionMonitor } from '../../core/rules/condition-monitor.ts';
 import { defaultRules } from '../../core/rules/rules.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { contextOf } from '../../core/feature/context.fixture.ts';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { jobsFeature } from './node.ts';
 import { identifyProcess, jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-runs';
 

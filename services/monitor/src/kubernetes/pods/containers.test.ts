@@ -2,7 +2,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.ts';
+import { MachineTree } from '../../machine/machine-tree.fixture.ts';
 import { contextOf } from '../../core/feature/context.fixture.ts';
 import { completeFinding, finderViewOf, runFinders } from '../../core/findings/finder.ts';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';

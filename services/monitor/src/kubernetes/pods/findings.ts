@@ -7,7 +7,7 @@ import { parseSubject, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { append } from '../../records/kubernetes/agreement.ts';
 import { withOwners } from '../common/finding-owners.ts';
-import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import { workloadOfPod } from '../../machine/pod-names.ts';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.ts';
 import { reportedWorkload } from '../../records/kubernetes/reported-clusters.ts';
 import { containerFaults, type ContainerProblem, containersKind } from './record.ts';

@@ -2,7 +2,7 @@
  * Finds crash-looping containers from the kubelet's log symlinks, which contain the restart count. The logs are not
  * read.
  */
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 
 interface History {

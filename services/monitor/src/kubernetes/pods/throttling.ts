@@ -1,7 +1,7 @@
 /** Finds the pods that are throttled by their CPU limit most of the time. */
 import { fieldOf } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { hierarchyOf, type Workload } from '@starling/telemetry/machine/workloads';
+import type { Machine } from '../../machine/machine.ts';
+import { hierarchyOf, type Workload } from '../../machine/workloads.ts';
 import { SustainedSet } from '../../platform/sustained.ts';
 
 /** A pod is added or removed only after two scans in a row agree. */

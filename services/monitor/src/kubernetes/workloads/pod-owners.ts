@@ -4,7 +4,7 @@
  */
 import { groupBy } from '@starling/contract';
 import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.ts';
-import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { ClusterReplicaSet, ObjectReference, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 
 /**

@@ -9,7 +9,7 @@ import type {
   WorkloadWatch,
 } from '../../platform/kubernetes/cluster.ts';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.ts';
-import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.ts';
 import type { Reporter, WatchRound } from '../common/cluster-watcher.ts';

@@ -10,7 +10,7 @@ import type {
 } from '../../platform/kubernetes/cluster.ts';
 import { agreeOnReports } from '../../records/kubernetes/agreement.ts';
 import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
-import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import { workloadOfPod } from '../../machine/pod-names.ts';
 import { clusterViewOf } from '../../records/kubernetes/reported-clusters.ts';
 import type { CronJobFailure } from '../../records/kubernetes/workload-types.ts';
 import { fact, readClusterState, workloadsKind } from '../../records/kubernetes/workloads-record.ts';

@@ -15,7 +15,7 @@ import type { FindingDraft } from '../../core/findings/finder.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { type ExpiryFacts, expiryFactsOf, renewalSettings } from '../../core/rules/certificates.ts';
 import { daemonSetSettings } from '../../platform/kubernetes/settings.ts';
-import { graceSettings } from '@starling/telemetry/machine/settings';
+import { graceSettings } from '../../machine/settings.ts';
 import { notificationsKind } from '../../records/notification-records.ts';
 import { listeningPeersKind, recentStalls, stallsKind } from '../../records/stalls.ts';
 import { withBlockedRestarts } from './blocked-restarts.ts';

@@ -4,7 +4,7 @@
 import { type Change as ListedChange, packagesOf, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { isCreation } from '../../records/kubernetes/report-texts.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import type { FormerRevision } from '../../records/kubernetes/workload-types.ts';
 import type { DeclaredChange } from '../../records/kubernetes/declared-change.ts';
 import { ownersOf } from './owners.ts';

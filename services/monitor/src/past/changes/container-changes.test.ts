@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseContainers } from '@starling/telemetry/machine/engine-api';
+import { parseContainers } from '../../machine/engine-api.ts';
 import { toListedChange } from './change-types.ts';
 import { ContainerChanges } from './container-changes.ts';
 import { GoodProbes } from './good-probes.ts';

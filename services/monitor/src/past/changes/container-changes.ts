@@ -1,7 +1,7 @@
 /** Compares each new container with the container that it replaces: its image, and Compose's hash of its settings. */
 import { posix } from 'node:path';
 import { quoteFilePath, withoutAddresses } from '../../platform/foreign-text.ts';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import type { ListedContainer } from '../../machine/engine-api.ts';
 import { isWithin } from './file-changes.ts';
 import { type JournalEntry, makeChange, maxDetailBytes } from './record.ts';
 import { type ComposeService, fitsTransition, transitionLimits } from './transition.ts';

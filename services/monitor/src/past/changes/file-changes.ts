@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { groupBy } from '@starling/contract';
 import { quoteFilePath } from '../../platform/foreign-text.ts';
-import { publicUnitName } from '@starling/telemetry/machine/unit-names';
+import { publicUnitName } from '../../machine/unit-names.ts';
 import type { FileEntry } from './local-files.ts';
 import { type JournalEntry, makeChange } from './record.ts';
 import { transitionLimits } from './transition.ts';

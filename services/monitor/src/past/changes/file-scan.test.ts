@@ -15,7 +15,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Host } from '@starling/telemetry/machine/host';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { openFiles } from '@starling/telemetry/machine/files';
+import { openMachine } from '../../machine/machine.ts';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { toListedChange } from './change-types.ts';
@@ -78,7 +79,7 @@ function openRig(properties = '') {
     renameSync(`${folder}/next`, folder + path);
   };
   write('/run/systemd/system/x', '/etc/hosts');
-  const machine = openMachine({ host, root: '', clock, scheduler: new VirtualTime().scheduler });
+  const machine = openMachine(openFiles({ host, root: '', clock, scheduler: new VirtualTime().scheduler }));
   const fileScan = new FileScan(machine);
   const scan = () => fileScan.scan(['shop.service']);
   /** Returns once the file system's clock has moved on by more than a millisecond. */

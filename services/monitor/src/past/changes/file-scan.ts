@@ -5,8 +5,8 @@
  * A scan covers /etc, the paths that the services name (service-paths.ts), and the links in the usual folders of releases.
  */
 import { posix } from 'node:path';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { isContainerUnit, publicUnitName } from '@starling/telemetry/machine/unit-names';
+import type { Machine } from '../../machine/machine.ts';
+import { isContainerUnit, publicUnitName } from '../../machine/unit-names.ts';
 import {
   type ChangedFile,
   describeChangedFiles,

@@ -1,6 +1,6 @@
 /** Turns the swap of a link into an entry of the journal. Only a link to a folder is a release, and so has a way back. */
 import { posix } from 'node:path';
-import { publicUnitName } from '@starling/telemetry/machine/unit-names';
+import { publicUnitName } from '../../machine/unit-names.ts';
 import type { ChangedFile, QuotePath } from './file-changes.ts';
 import type { LocalFiles } from './local-files.ts';
 import { type JournalEntry, makeChange } from './record.ts';

@@ -1,6 +1,6 @@
 /** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
 import { orUnknown } from '@starling/telemetry/machine/errors';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { type JournalEntry, makeChange } from './record.ts';
 
 /** Properties of a machine that are watched for changes. An empty string means that the property is unknown. */

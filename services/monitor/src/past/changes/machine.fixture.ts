@@ -2,7 +2,7 @@
  * A fake machine for tests: a directory with the system files that `MachineObserver` reads, changed in virtual time.
  */
 import { appendFileSync, mkdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
-import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.ts';
+import { MachineTree } from '../../machine/machine-tree.fixture.ts';
 
 /** Returns the lines that dpkg 1.21 logs for one package. Like dpkg, it writes the time without a time zone. */
 export function dpkgLines(atMs: number, action: string, name: string, before: string, after: string): string {

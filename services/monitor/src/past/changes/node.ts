@@ -16,13 +16,9 @@
  */
 import { type Finding, isReplica } from '@starling/contract';
 import { readBoolean, setting } from '@starling/runtime';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import {
-  consumerSettings,
-  expectationSettings,
-  publishesNames,
-  watchedParts,
-} from '@starling/telemetry/machine/settings';
+import { scanIntervalMs } from '../../machine/machine.ts';
+import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { expectationSettings, publishesNames, watchedParts } from '../../machine/settings.ts';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { isNeededForWayBack, namedChangesOf } from '../../core/findings/named-changes.ts';

@@ -2,7 +2,7 @@ import { renameSync, utimesSync } from 'node:fs';
 import type { Finding, NodeStatus } from '@starling/contract';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { completeFinding, finderViewOf } from '../../core/findings/finder.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { addressesOf } from './addresses.ts';
 import { typeDefinitions } from './change-types.ts';

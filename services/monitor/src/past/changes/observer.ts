@@ -1,7 +1,7 @@
 /** Detects changes on this machine, such as upgrades and restarts, and writes them into the change journal. */
 import { formatSpan } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { MachineJournal, type Occurrences } from './journal.ts';
 import { changesOfFacts, type MachineFacts } from './machine-facts.ts';
 import { PackageLog, type PackagePosition } from './package-log.ts';

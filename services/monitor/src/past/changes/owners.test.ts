@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findingAbout } from '../../core/causes/graph.fixture.ts';
 import { Graph } from '../../core/causes/graph.ts';
-import { containerUnitOf } from '@starling/telemetry/machine/unit-names';
+import { containerUnitOf } from '../../machine/unit-names.ts';
 import { type ChangeType, makeChange } from './record.ts';
 import { Relevance } from './relevance.ts';
 

@@ -2,7 +2,7 @@
  * Detects package manager runs. The log of dpkg names the packages; on other systems, only the modification time of the
  * package database shows a run.
  */
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.ts';
 
 /**

@@ -18,7 +18,7 @@ import { hasOnlyScatteredHarm } from '../../core/causes/leads.ts';
 import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from '../../core/causes/subject.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { serviceOfRule } from '../common/selected-series.ts';
-import { containerUnitOf } from '@starling/telemetry/machine/unit-names';
+import { containerUnitOf } from '../../machine/unit-names.ts';
 import { selectsAnyOf } from './network-policies.ts';
 import type { PlacedChange } from './change-types.ts';
 import { isOfWorkload, isWorkload, ownersOf } from './owners.ts';

@@ -2,9 +2,9 @@
  * Lists the systemd units and containers that run on a machine. Scheduled jobs are left out, and so are pods, whose
  * changes the watchers of the cluster report (cluster-changes.ts).
  */
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { purposeOf } from '@starling/telemetry/machine/unit-names';
-import type { Workload } from '@starling/telemetry/machine/workloads';
+import type { Machine } from '../../machine/machine.ts';
+import { purposeOf } from '../../machine/unit-names.ts';
+import type { Workload } from '../../machine/workloads.ts';
 import type { PresentThing } from './presence.ts';
 
 const unitDirectories = [

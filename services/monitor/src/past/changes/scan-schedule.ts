@@ -10,7 +10,7 @@ import type { Task } from '@starling/runtime';
 import { scanBlindSpots } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { purposeOf } from '@starling/telemetry/machine/unit-names';
+import { purposeOf } from '../../machine/unit-names.ts';
 import { FileScan } from './file-scan.ts';
 import { scanLimits } from './local-files.ts';
 import type { JournalEntry } from './record.ts';

@@ -1,8 +1,8 @@
 /** Finds the files of each service: the paths that a systemd unit names, and the paths that a container mounts. */
 import { posix } from 'node:path';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { purposeOf, serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import type { Machine } from '../../machine/machine.ts';
+import { purposeOf, serviceNameOf } from '../../machine/unit-names.ts';
 
 /** Times are Unix times. */
 export interface ServicePaths {

@@ -3,8 +3,8 @@
  * come days later.
  */
 import { BoundedMap } from '@starling/gossip';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { purposeOf } from '@starling/telemetry/machine/unit-names';
+import type { Machine } from '../../machine/machine.ts';
+import { purposeOf } from '../../machine/unit-names.ts';
 import type { ServicePaths } from './service-paths.ts';
 
 /** A series of starts and ends, such as a restart or a crash loop. Times are Unix times. */

@@ -1,8 +1,8 @@
 /** The ways back from a swapped link and from a container with another image. */
 import { posix } from 'node:path';
 import { listOf } from '@starling/contract';
-import { hasMaskedAddress } from '@starling/telemetry/machine/masked-addresses';
-import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { hasMaskedAddress } from '../../machine/masked-addresses.ts';
+import { isContainerUnit, serviceNameOf } from '../../machine/unit-names.ts';
 import type { PlacedChange } from './change-types.ts';
 import type { GoodProbes } from './good-probes.ts';
 import { shell, type ShellText } from './shell-command.ts';

@@ -10,7 +10,7 @@ import {
   type SelectedSeries,
   splitMetricId,
 } from '@starling/contract';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 
 /** A question has room for a few names. */

@@ -3,7 +3,7 @@ import { describeSubject, factsOf, type Finding, joinsOneService, printable } fr
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 import { isHarm } from '../../core/findings/finding-kinds.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import type { IncidentEntries } from './entries.ts';
 import { sortByHarm } from './headline.ts';
 import { type ChainLink, reportLimits } from './kept.ts';

@@ -2,7 +2,7 @@
  * Masks the private parts of a path. A path is mostly names that people need, such as `/etc/redmine/database.yml`, so a
  * segment passes unless it looks like a key, a mail address or a visitor's text.
  */
-import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
+import { withoutAddresses } from '../../machine/masked-addresses.ts';
 import { gap } from './values.ts';
 
 const maxSegmentLength = 100;

@@ -2,7 +2,7 @@
  * The interface through which features read Kubernetes Nodes, pods and workloads. `services/monitor/src/watchers` implements
  * it.
  */
-import type { MetricsLabels } from '@starling/telemetry/machine/metrics-labels';
+import type { MetricsLabels } from '../../machine/metrics-labels.ts';
 import type { ClusterNetworkPolicy } from './network-policies.ts';
 import type { Amounts, ClusterNamespace, ClusterReplicaSet, Labels, Obstacle, PodState, WorkloadPod } from './pods.ts';
 import type { RouteWatch } from './routes.ts';

@@ -1,6 +1,6 @@
 /** What the sources of entrances (entrances/) hand to the checks, which request the entrances (checks/own-entrances.ts). */
 import type { Entrance, UnwatchedSite } from './record.ts';
-import type { TcpPort } from '@starling/telemetry/machine/engine-api';
+import type { TcpPort } from '../../machine/engine-api.ts';
 
 /** An address at which the owner has declared that visitors arrive by HTTP. */
 export interface Declaration extends Pick<

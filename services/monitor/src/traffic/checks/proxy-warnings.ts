@@ -3,7 +3,7 @@ import type { CheckInfo } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
+import { isContainerUnit } from '../../machine/unit-names.ts';
 import { hostingNodeOf } from './findings.ts';
 import type { CheckVerdict } from './verdicts.ts';
 

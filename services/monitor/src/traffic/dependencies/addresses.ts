@@ -8,7 +8,7 @@
  */
 import { type Address, BoundedMap, limits, type NodeId } from '@starling/gossip';
 import { canonicalIp } from '@starling/runtime';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../machine/connections.ts';
 import { type Match, tagOf } from '../../records/served-ports.ts';
 import type { Edge } from './edges.ts';
 import { type Flow } from './flows.ts';

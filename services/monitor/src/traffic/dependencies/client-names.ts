@@ -1,6 +1,6 @@
 /** Names the clients of an edge by their systemd units, and recognizes clients that are no services. */
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
+import type { Machine } from '../../machine/machine.ts';
+import { publicUnitName, purposeOf } from '../../machine/unit-names.ts';
 import { type Edge, isEarned } from './edges.ts';
 import { dependencyLimits } from '../../records/used-ports.ts';
 import { readOwnedSockets } from './ss.ts';

@@ -3,8 +3,8 @@
  * connection leaves no other evidence. The counters cover the whole machine, so only a rise above their usual rate counts.
  */
 import { provisionalMs } from '../../platform/learning.ts';
-import { ownNamespace } from '@starling/telemetry/machine/connections';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import { ownNamespace } from '../../machine/connections.ts';
+import type { Machine } from '../../machine/machine.ts';
 import { parseTcpCounters } from '@starling/telemetry/machine/proc';
 import { traceWindowMs } from './flows.ts';
 

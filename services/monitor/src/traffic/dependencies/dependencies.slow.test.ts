@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { parseSubject, subjectId } from '../../core/causes/subject.ts';
-import { parseTcpSockets } from '@starling/telemetry/machine/connections';
+import { parseTcpSockets } from '../../machine/connections.ts';
 import { dependencyGraph } from './graph.ts';
 import { PortJudge } from './ports.ts';
 import { incoming, listen, outgoing, type Socket, Town, type TownMachine } from './town.fixture.ts';

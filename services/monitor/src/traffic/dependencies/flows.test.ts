@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseTcpSockets } from '@starling/telemetry/machine/connections';
+import { parseTcpSockets } from '../../machine/connections.ts';
 import { FlowSorter, sortIntoFlows } from './flows.ts';
 
 it('a connection from port 20000 to port 50051 is outgoing on a machine whose client ports begin at 1024', () => {

@@ -1,5 +1,5 @@
 /** Sorts the sockets of one scan into flows: all sockets between one client machine and one port of one server. */
-import { type TcpSocket, tcpStates, tcpTimers } from '@starling/telemetry/machine/connections';
+import { type TcpSocket, tcpStates, tcpTimers } from '../../machine/connections.ts';
 
 export interface Flow {
   /** The address of the other machine. */

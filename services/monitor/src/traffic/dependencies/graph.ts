@@ -11,7 +11,7 @@ import {
 } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { servedPortsKind, tagOf } from '../../records/served-ports.ts';
 import { serviceReportsKind } from '../common/service-reports.ts';
 import { sshPort } from './flows.ts';

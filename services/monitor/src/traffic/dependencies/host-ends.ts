@@ -4,7 +4,7 @@
  */
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
 import type { Needs } from '../../core/feature/needs.ts';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../machine/connections.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import type { Probes } from '../../platform/probes/probes.ts';
 import {

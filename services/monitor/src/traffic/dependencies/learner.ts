@@ -15,10 +15,10 @@ import {
   readTcpSockets,
   socketsPerSlice,
   type TcpSocket,
-} from '@starling/telemetry/machine/connections';
+} from '../../machine/connections.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { known, type Result, unknownIfUnread } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { Counters } from './counters.ts';
 import type { Edge, EdgeLedger, EdgeScan } from './edges.ts';
 import { type Flows, FlowSorter } from './flows.ts';

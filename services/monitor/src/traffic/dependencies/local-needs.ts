@@ -7,7 +7,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { type Need, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { localServicesKind } from '../common/local-services-record.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type PortState, servedPortsKind } from '../../records/served-ports.ts';
 import { areUnusual, type ServiceReport, serviceReportsKind, unixPort } from '../common/service-reports.ts';
 

@@ -5,10 +5,10 @@
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { type LocalService, localServicesKind } from '../common/local-services-record.ts';
-import { endingOfUnit } from '@starling/telemetry/machine/endings';
+import { endingOfUnit } from '../../machine/endings.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { publicUnitName } from '@starling/telemetry/machine/unit-names';
+import { scanIntervalMs } from '../../machine/machine.ts';
+import { publicUnitName } from '../../machine/unit-names.ts';
 import { type EdgeLedger, edgeLimits } from './edges.ts';
 
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'blindSpots'>;

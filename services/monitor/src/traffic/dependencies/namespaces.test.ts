@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { MadeUpNamespace, type Outcome } from './namespaces.fixture.ts';
 import { NamespaceOwners, type NamespaceSource, type SavedOwner } from './namespaces.ts';
 

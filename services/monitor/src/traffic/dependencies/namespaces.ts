@@ -5,10 +5,10 @@
 import { groupBy } from '@starling/contract';
 import { maxListedShortCalls, type ShortCall } from '../../records/kubernetes/pod-edges.ts';
 import { servicesIn } from '../../platform/kubernetes/service-sets.ts';
-import { isLoopback, tcpStates } from '@starling/telemetry/machine/connections';
-import { addressesOf } from '@starling/telemetry/machine/container-names';
+import { isLoopback, tcpStates } from '../../machine/connections.ts';
+import { addressesOf } from '../../machine/container-names.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';
-import { hasSeparateNetwork, type Namespace } from '@starling/telemetry/machine/network-namespaces';
+import { hasSeparateNetwork, type Namespace } from '../../machine/network-namespaces.ts';
 import { EdgeLedger, isEarned, type SavedEdge, type ServerState, type Sighting } from './edges.ts';
 import { emptyFlow, type Flow, sortIntoFlows } from './flows.ts';
 import {

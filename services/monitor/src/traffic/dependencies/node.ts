@@ -18,7 +18,8 @@ import type { Feature, FeatureContext, RunningFeature } from '../../core/feature
 import type { Needs } from '../../core/feature/needs.ts';
 import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
-import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { publishesNames } from '../../machine/settings.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 import { learnAboutContainers } from './containers/node.ts';
 import { dependencyFindings } from './findings.ts';

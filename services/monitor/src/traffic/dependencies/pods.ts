@@ -8,7 +8,7 @@ import { currentViewOf } from '../../core/findings/finder.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { clusterViewOf, reportedService } from '../../records/kubernetes/reported-clusters.ts';
-import { addressesOf } from '@starling/telemetry/machine/container-names';
+import { addressesOf } from '../../machine/container-names.ts';
 import { NamespaceOwners, type NamespaceSource } from './namespaces.ts';
 import { followShortCalls } from './pod-short-calls.ts';
 import { isWatcher } from './pools.ts';

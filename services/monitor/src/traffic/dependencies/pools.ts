@@ -6,7 +6,7 @@
 import { decodeOwner } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../../records/served-ports.ts';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
 import { clientTraitsKind, type PortMove } from './traits.ts';

@@ -4,7 +4,7 @@
  */
 import { minuteMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
+import { type TcpSocket, tcpStates } from '../../machine/connections.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';
 import { portFaults, type PortState, type ServedPort, servedLimits, type Stall } from '../../records/served-ports.ts';
 import { Sustained } from '../../platform/sustained.ts';

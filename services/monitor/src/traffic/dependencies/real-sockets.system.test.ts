@@ -4,8 +4,9 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { networkInterfaces } from 'node:os';
 import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { readTcpSockets } from '@starling/telemetry/machine/connections';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { readTcpSockets } from '../../machine/connections.ts';
+import { openFiles } from '@starling/telemetry/machine/files';
+import { openMachine } from '../../machine/machine.ts';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { sortIntoFlows } from './flows.ts';
@@ -28,7 +29,7 @@ describe.runIf(hasSs).each(loopbacks)('a connection to %s', (address) => {
       lostTime: new VirtualTime().scheduler.lostTime,
       every: () => idle,
     };
-    const machine = openMachine({ host: openSystemHost(), root: '', clock: time, scheduler });
+    const machine = openMachine(openFiles({ host: openSystemHost(), root: '', clock: time, scheduler }));
     const attempts: unknown[] = [];
     machine.host.watchOwnConnections?.(
       (...[host, port]) => attempts.push([host, port]),

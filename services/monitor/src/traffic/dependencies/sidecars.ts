@@ -5,7 +5,7 @@
  * Service. So these sockets alone give the edges. The proxy's sockets only repeat the edges, and add the mesh's control
  * plane, which the application does not need: the proxy keeps working with its last configuration.
  */
-import { type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
+import { type TcpSocket, tcpStates } from '../../machine/connections.ts';
 
 /**
  * Returns the user of the proxy, if the table shows a redirected connection. Only a redirection joins a loopback address

@@ -1,8 +1,8 @@
 /** Asks `ss` for what /proc/net does not show: the control group of a socket, and when a socket last sent data. */
 import { canonicalIp, formatHostPort } from '@starling/runtime';
-import { readTcpSockets } from '@starling/telemetry/machine/connections';
-import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { serviceGroupsByUser } from '@starling/telemetry/machine/service-users';
+import { readTcpSockets } from '../../machine/connections.ts';
+import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
+import { serviceGroupsByUser } from '../../machine/service-users.ts';
 import type { Flow } from './flows.ts';
 
 /** A port that has sent data within this time answers its clients. */

@@ -9,7 +9,7 @@ import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fi
 import { type FinderView, type FindingDraft, finderViewOf } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { ReadOptions } from '@starling/telemetry/machine/host';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.ts';
 import { servedPortsKind, tagOf } from '../../records/served-ports.ts';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';

@@ -2,10 +2,10 @@
 import { decodeContainer } from '@starling/contract';
 import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.ts';
 import type { Entrance } from '../../records/entrances/record.ts';
-import type { ContainerEngine } from '@starling/telemetry/machine/container-engine';
-import { endingOfContainer } from '@starling/telemetry/machine/endings';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import type { ContainerEngine } from '../../machine/container-engine.ts';
+import { endingOfContainer } from '../../machine/endings.ts';
+import type { ListedContainer } from '../../machine/engine-api.ts';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import type { Probes } from '../../platform/probes/probes.ts';
 import { allowListsOf, containerSites, type LocalDeclaration, type LocalSites } from './containers.ts';
 import { DeclaredPorts } from './declared-ports.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseContainers } from '@starling/telemetry/machine/engine-api';
+import { parseContainers } from '../../machine/engine-api.ts';
 import { containerSites, type LocalSites } from './containers.ts';
 import { PublishedPorts } from './published-ports.ts';
 

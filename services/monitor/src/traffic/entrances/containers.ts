@@ -1,8 +1,8 @@
 /** Reads entrances from the published ports of containers, and from the labels that Traefik and Caddy route by. */
 import { type Declaration, entranceLabel } from '../../records/entrances/declaration.ts';
 import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.ts';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import type { ListedContainer } from '../../machine/engine-api.ts';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { choiceOf, entranceNameOf, requestHostOf, requestPathOf, shortestPaths } from './names.ts';
 import type { WebPort } from './published-ports.ts';
 import { admitOnly, type PathAccess, unknownRefusal } from './servers/access.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import type { ListedContainer } from '../../machine/engine-api.ts';
 import { DeclaredPorts } from './declared-ports.ts';
 
 const hourMs = 3_600_000;

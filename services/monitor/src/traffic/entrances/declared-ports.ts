@@ -3,7 +3,7 @@
  * disconnected, and then lists no port either. Compose's hash of a service covers the service's ports, so a container with
  * an unchanged hash still declares its former ports. Outside Compose, only the same container is known to do so.
  */
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import type { ListedContainer } from '../../machine/engine-api.ts';
 import type { ContainerPorts } from '../../records/entrances/declaration.ts';
 import { maxAskedPorts } from './published-ports.ts';
 

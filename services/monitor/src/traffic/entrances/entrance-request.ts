@@ -3,7 +3,7 @@
  * can choose only the path and the scheme. The address and the ports always come from the declaration.
  */
 import { type Declaration, isHostName } from '../../records/entrances/declaration.ts';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../machine/connections.ts';
 import { CookieJar } from '../../platform/probes/cookie-jar.ts';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.ts';
 

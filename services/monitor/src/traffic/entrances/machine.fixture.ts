@@ -2,7 +2,7 @@
 import type { ExpectedPort } from '../../records/entrances/declaration.ts';
 import { MachineEntrances } from './machine.ts';
 import { sourceSettings } from './node.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { contextOf } from '../../core/feature/context.fixture.ts';
 import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.ts';
 

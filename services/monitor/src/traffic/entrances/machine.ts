@@ -15,10 +15,11 @@ import type {
   ExpectedPort,
 } from '../../records/entrances/declaration.ts';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.ts';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import type { Port } from '@starling/telemetry/machine/ports';
-import { type consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { scanIntervalMs } from '../../machine/machine.ts';
+import type { Port } from '../../machine/ports.ts';
+import type { consumerSettings } from '@starling/telemetry/machine/settings';
+import { publishesNames } from '../../machine/settings.ts';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type choiceSettings, withChosenPaths, withoutLeftOut } from './choices.ts';
 import { ContainerEntrances } from './container-entrances.ts';
 import { type LocalDeclaration, type LocalSites, portDeclaration } from './containers.ts';

@@ -17,7 +17,7 @@ import { subjectId } from '../../core/causes/subject.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../machine/connections.ts';
 import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
 import { maxReachedPorts, reachedPortsKind } from './reached-ports.ts';
 import { entrancesKind, hostScope, isFailing } from '../../records/entrances/record.ts';

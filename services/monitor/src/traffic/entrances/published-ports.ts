@@ -3,7 +3,7 @@
  * well-known other protocols are never touched, and any other port is asked once (platform/probes/protocol-exchange.ts).
  */
 import type { Entrance } from '../../records/entrances/record.ts';
-import type { ListedContainer, TcpPort } from '@starling/telemetry/machine/engine-api';
+import type { ListedContainer, TcpPort } from '../../machine/engine-api.ts';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.ts';
 
 export interface WebPort extends Pick<TcpPort, 'port' | 'address'> {

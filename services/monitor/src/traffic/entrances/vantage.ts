@@ -4,7 +4,7 @@
  * address that the server sees as its client.
  */
 import { isIP } from 'node:net';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../machine/connections.ts';
 import type { Declaration, DeclaredSites, Variant } from '../../records/entrances/declaration.ts';
 import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.ts';
 import type { LocalDeclaration, SiteSockets } from './containers.ts';

@@ -5,7 +5,7 @@
 import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
+import { isContainerUnit } from '../../machine/unit-names.ts';
 import {
   areUnusual,
   type ErrorLine,

@@ -2,7 +2,7 @@ import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { Graph } from '../../core/causes/graph.ts';
 import { subjectId } from '../../core/causes/subject.ts';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';
 import { reportLimits, type ServiceReport, serviceReportsKind } from '../common/service-reports.ts';
 import { Examiner } from './examiner.ts';

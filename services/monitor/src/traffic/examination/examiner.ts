@@ -9,19 +9,14 @@ import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { localServicesKind } from '../common/local-services-record.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { scanIntervalMs } from '@starling/telemetry/machine/machine';
-import {
-  isContainerUnit,
-  isWorkloadUnit,
-  publicUnitName,
-  workloadUnitOf,
-} from '@starling/telemetry/machine/unit-names';
+import { scanIntervalMs } from '../../machine/machine.ts';
+import { isContainerUnit, isWorkloadUnit, publicUnitName, workloadUnitOf } from '../../machine/unit-names.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';
 import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../common/service-reports.ts';
 import type { LogJudge } from './log-judge.ts';
 import { type LogReport, reportOnLog } from './log-report.ts';
 import { listOtherServices } from './other-services.ts';
-import { stateOfGroup } from '@starling/telemetry/machine/processes';
+import { stateOfGroup } from '../../machine/processes.ts';
 import { RecentSymptoms } from './recent-symptoms.ts';
 import { Sampler } from './sampler.ts';
 import type { Baselines } from './saved-waits.ts';

@@ -8,7 +8,7 @@ import { completeFinding, type FinderView, type FindingDraft } from '../../core/
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { localServicesKind } from '../common/local-services-record.ts';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import { hasSignOfFault, serviceReportsKind } from '../common/service-reports.ts';
 import { type Culprit, CulpritSearch } from './culprits.ts';
 import { describeErrors } from './log-report.ts';

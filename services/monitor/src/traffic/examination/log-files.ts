@@ -10,8 +10,8 @@ import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { type Unknown, unknown } from '@starling/telemetry/machine/files';
 import type { FileStatus, OpenFile } from '@starling/telemetry/machine/host';
-import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
+import { serviceNameOf } from '../../machine/unit-names.ts';
 import type { Excerpt } from './log-patterns.ts';
 import { describeClosedFile, textBetween } from './log-source.ts';
 

@@ -10,7 +10,7 @@ import type { WatchedSources } from '@starling/telemetry/records/blind-spots';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { known, type Result, type Unknown, unknown } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { type ErrorLine, reportLimits, type ServiceReport } from '../common/service-reports.ts';
 import { logMemoryMs } from './log-files.ts';
 import {

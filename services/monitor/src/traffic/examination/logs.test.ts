@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
+import { systemError } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import type { Machine } from '../../machine/machine.ts';
 import { LogJudge } from './log-judge.ts';
 import { compare, type Tally, tallyOf } from './log-patterns.ts';
 import { namesServer } from './log-report.ts';

@@ -2,9 +2,9 @@
 import { quoteForeignText } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { type Unknown, unknown } from '@starling/telemetry/machine/files';
-import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { processesAt, processesIn } from '@starling/telemetry/machine/processes';
-import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
+import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
+import { processesAt, processesIn } from '../../machine/processes.ts';
+import { isContainerUnit } from '../../machine/unit-names.ts';
 import { LogFile, openLogsOf, ownedLogsOf } from './log-files.ts';
 import type { Excerpt } from './log-patterns.ts';
 import type { Excerpts, Log } from './log-source.ts';

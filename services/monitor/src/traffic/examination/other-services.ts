@@ -2,9 +2,9 @@
  * Chooses the services that are examined beside the path of a failing site. The graph lacks a service whose clients the kernel
  * does not name, such as an application behind a Unix socket, and the new errors of that service may be the only sign.
  */
-import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { usersOf } from '@starling/telemetry/machine/processes';
-import { isContainerUnit, purposeOf } from '@starling/telemetry/machine/unit-names';
+import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
+import { usersOf } from '../../machine/processes.ts';
+import { isContainerUnit, purposeOf } from '../../machine/unit-names.ts';
 
 /** On a larger machine, the users of the further services are not read. */
 const maxRanked = 256;

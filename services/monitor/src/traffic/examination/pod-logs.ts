@@ -1,8 +1,8 @@
 /** Reads the logs of a workload on this machine. The container runtime begins each line with its time. */
-import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { Unknown } from '@starling/telemetry/machine/files';
 import type { OpenFile } from '@starling/telemetry/machine/host';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { describeClosedFile, type Excerpts, type Log, textBetween } from './log-source.ts';
 
 const maxFiles = 8;

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.ts';
-import { openMachine } from '@starling/telemetry/machine/machine';
+import { openFiles } from '@starling/telemetry/machine/files';
+import { openMachine } from '../../machine/machine.ts';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { ServerEnds } from './server-ends.ts';
 
@@ -24,7 +25,9 @@ function once(emitter: Server | Socket, event: string): Promise<unknown> {
 }
 
 describe.runIf(isLinux)(`the real kernel${linuxSkipReason}`, () => {
-  const machine = openMachine({ host: openSystemHost(), root: '', clock: new VirtualTime(), scheduler: withoutDelays });
+  const machine = openMachine(
+    openFiles({ host: openSystemHost(), root: '', clock: new VirtualTime(), scheduler: withoutDelays }),
+  );
 
   it('shows the requests that a server has read and not answered, and not the connections without a request', async () => {
     const server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');

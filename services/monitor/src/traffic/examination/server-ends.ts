@@ -1,14 +1,14 @@
 /**
  * Reads the waits of a network namespace from /proc/PID/net/tcp, where `ss` cannot be asked. That table shows a wait only at
- * the server's end, and without its duration: the request is unread, or the socket is late (services/telemetry/src/machine/connections.ts).
+ * the server's end, and without its duration: the request is unread, or the socket is late (services/monitor/src/machine/connections.ts).
  *
  * An idle connection whose last answer was slow is late too. So one late connection among prompt connections proves
  * nothing, whereas a lock makes requests pile up, or makes one connection after another late.
  */
 import { groupBy } from '@starling/contract';
-import { isLoopback, parseInSlices, type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
+import { isLoopback, parseInSlices, type TcpSocket, tcpStates } from '../../machine/connections.ts';
 import { known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { Lasting } from './lasting.ts';
 import type { Connection } from './sockets.ts';
 

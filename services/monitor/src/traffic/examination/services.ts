@@ -16,7 +16,7 @@ import {
   unixPort,
   type Wait,
 } from '../common/service-reports.ts';
-import { isContainerUnit, serviceNameOf, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
+import { isContainerUnit, serviceNameOf, workloadUnitOf } from '../../machine/unit-names.ts';
 
 type Records = Pick<FinderView, 'record'>;
 

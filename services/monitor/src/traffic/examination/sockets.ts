@@ -1,9 +1,9 @@
 /** Asks `ss` which end of each TCP connection has sent last, and how long ago. That needs no knowledge of the protocol. */
-import { readOwnInodes } from '@starling/telemetry/machine/connections';
+import { readOwnInodes } from '../../machine/connections.ts';
 import { known, type Result } from '@starling/telemetry/machine/files';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { parseTcpCounters } from '@starling/telemetry/machine/proc';
-import { publicUnitName } from '@starling/telemetry/machine/unit-names';
+import { publicUnitName } from '../../machine/unit-names.ts';
 
 export interface Connection {
   /** The two addresses and ports, which identify the connection from one sample to the next. */

@@ -5,7 +5,7 @@
  */
 import type { Scheduler } from '@starling/runtime';
 import type { Result } from '@starling/telemetry/machine/files';
-import type { UnixListener } from '@starling/telemetry/machine/unix-sockets';
+import type { UnixListener } from '../../machine/unix-sockets.ts';
 import { type UnixClients, unixPort } from '../common/service-reports.ts';
 import { Lasting } from './lasting.ts';
 import type { Connection } from './sockets.ts';

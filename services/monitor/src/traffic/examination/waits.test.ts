@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { type Connection, parseConnections, readConnections } from './sockets.ts';
 import { WaitJudge } from './waits.ts';
 

@@ -4,7 +4,7 @@ import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { openUsualValues, type UsualValue } from '../common/usual-values.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { workloadUnitOf } from '@starling/telemetry/machine/unit-names';
+import { workloadUnitOf } from '../../machine/unit-names.ts';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { type PortLoad, usualWaitsKind, waitLimits, type WorkloadWaits } from './record.ts';
 import type { Baselines, InheritedEdgesOf } from './saved-waits.ts';

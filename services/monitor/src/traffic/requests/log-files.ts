@@ -6,7 +6,7 @@ import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import type { OpenFile } from '@starling/telemetry/machine/host';
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.ts';
 import { splitIntoSteps } from './late-lines.ts';
 import { LogCounter } from './log-counter.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { ConfigurationFiles } from '../entrances/servers/configuration.ts';
 import type { Counter } from './counts.ts';
 import { LogCounter } from './log-counter.ts';

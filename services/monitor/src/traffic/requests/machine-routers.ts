@@ -1,11 +1,11 @@
 /** Finds the routers among the services and the containers of a host, and where each router keeps its counts. */
-import { addressesOf, processesIn } from '@starling/telemetry/machine/container-names';
-import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import { addressesOf, processesIn } from '../../machine/container-names.ts';
+import type { ListedContainer } from '../../machine/engine-api.ts';
 import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
-import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
-import { hasSeparateNetwork } from '@starling/telemetry/machine/network-namespaces';
-import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { Workload } from '@starling/telemetry/machine/workloads';
+import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
+import { hasSeparateNetwork } from '../../machine/network-namespaces.ts';
+import { isContainerUnit, serviceNameOf } from '../../machine/unit-names.ts';
+import type { Workload } from '../../machine/workloads.ts';
 import { ConfigurationFiles } from '../entrances/servers/configuration.ts';
 import type { Router, RouterFinder, SearchGap } from './router.ts';
 import { optionsOf, planOfCaddy, planOfHaproxy, planOfTraefik } from './router-metrics.ts';

@@ -26,12 +26,8 @@ import { checkSettings } from '../../core/policy/check-settings.ts';
 import type { State } from '@starling/telemetry/feature/state';
 import { logSettings } from '../../platform/foreign-text/settings.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
-import {
-  consumerSettings,
-  expectationSettings,
-  publishesNames,
-  watchedParts,
-} from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { expectationSettings, publishesNames, watchedParts } from '../../machine/settings.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 import {
   type PlacedCounter,

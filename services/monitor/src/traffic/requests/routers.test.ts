@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ingressRouteOf } from '../../watchers/routes.ts';
 import { finderViewOf } from '../../core/findings/finder.ts';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.ts';
+import type { Machine } from '../../machine/machine.ts';
+import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.ts';
 import { httpRoute, ingress, metadataOf, service, sitesOf } from '../entrances/cluster.fixture.ts';
 import { KnownSites } from './attribution.ts';

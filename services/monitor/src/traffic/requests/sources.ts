@@ -1,5 +1,5 @@
 /** Reads the counts of one router: from its page of metrics, from its access logs, or from the output of its container. */
-import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Machine } from '../../machine/machine.ts';
 import { type Probes, refusedPage } from '../../platform/probes/probes.ts';
 import type { CountGap, CountSource } from './counts.ts';
 import { LogCounter } from './log-counter.ts';

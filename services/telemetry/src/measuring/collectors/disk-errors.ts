@@ -2,7 +2,7 @@
  * What the kernel tells everybody about failing disks. SMART needs privileges, and the error count of a SCSI disk includes
  * commands that it merely does not know. The files are read one after another, so that a driver that hangs holds one thread.
  */
-import type { Machine } from '../../machine/machine.ts';
+import type { Files } from '../../machine/files.ts';
 import { orUnknown } from '../../machine/errors.ts';
 import type { Collector } from '../collector.ts';
 import { sum } from '../counters.ts';
@@ -36,14 +36,14 @@ const errors = ofDevice('starling.filesystem.errors', '{error}');
 const degraded = ofDevice('starling.raid.degraded', '');
 const inactive = ofDevice('starling.raid.inactive', '');
 
-function readExt4({ list, read }: Machine): Measurement[] {
+function readExt4({ list, read }: Files): Measurement[] {
   const measurements: Measurement[] = [];
   for (const device of list('/sys/fs/ext4'))
     measurements.push(...errors(device, parseNumber(read(`/sys/fs/ext4/${device}/errors_count`))));
   return measurements;
 }
 
-async function readBtrfs({ list, readAsync }: Machine): Promise<Measurement[]> {
+async function readBtrfs({ list, readAsync }: Files): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
   for (const id of list('/sys/fs/btrfs')) {
     const folder = `/sys/fs/btrfs/${id}`;
@@ -72,7 +72,7 @@ type ArrayState = 'starting' | 'inactive' | 'building' | 'whole' | 'degraded';
 const mdadmFiles = ['/etc/mdadm/mdadm.conf', '/etc/mdadm.conf'];
 
 class MdArrays {
-  readonly #machine: Machine;
+  readonly #machine: Files;
   /** The state of each array at the previous reading. Null before the first reading. */
   #states: ReadonlyMap<string, ArrayState> | null = null;
   /** The number of disks that each array had when it was last whole. */
@@ -81,7 +81,7 @@ class MdArrays {
   /** The arrays that have been active at some reading. */
   readonly #everActive = new Set<string>();
 
-  constructor(machine: Machine) {
+  constructor(machine: Files) {
     this.#machine = machine;
   }
 
@@ -133,7 +133,7 @@ class MdArrays {
   }
 }
 
-async function readZfs({ list, readAsync }: Machine): Promise<Measurement[]> {
+async function readZfs({ list, readAsync }: Files): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
   for (const pool of list('/proc/spl/kstat/zfs')) {
     const state = await readAsync(`/proc/spl/kstat/zfs/${pool}/state`);

@@ -1,5 +1,5 @@
 /** Faults of hardware and hypervisor that the kernel tells everybody. A healthy machine publishes none of these series. */
-import type { Machine } from '../../machine/machine.ts';
+import type { Files } from '../../machine/files.ts';
 import type { Collector } from '../collector.ts';
 import { Increase, sum } from '../counters.ts';
 import { parseCpuSeconds, parseNumber, words } from '../../machine/proc.ts';
@@ -40,7 +40,7 @@ function countOf(metric: Measurement['metric'], value: number): Measurement {
   return { metric, value, rank: value === 0 ? 'local' : 'machine' };
 }
 
-function readMemoryErrors({ list, read }: Machine): Measurement[] {
+function readMemoryErrors({ list, read }: Files): Measurement[] {
   const controllers = list(controllerFolder).filter((name) => /^mc\d+$/.test(name));
   const total = (file: string): number =>
     sum(controllers.map((name) => parseNumber(read(`${controllerFolder}/${name}/${file}`)) ?? 0));
@@ -49,7 +49,7 @@ function readMemoryErrors({ list, read }: Machine): Measurement[] {
     : [countOf(uncorrected, total('ue_count')), countOf(corrected, total('ce_count'))];
 }
 
-async function readBonds({ read, readAsync }: Machine): Promise<Measurement[]> {
+async function readBonds({ read, readAsync }: Files): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
   for (const bond of words(read('/sys/class/net/bonding_masters')).filter((name) => name !== '')) {
     const links = words(await readAsync(`/sys/class/net/${bond}/bonding/slaves`)).filter((name) => name !== '');

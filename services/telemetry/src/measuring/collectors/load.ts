@@ -1,4 +1,4 @@
-import type { Machine } from '../../machine/machine.ts';
+import type { Files } from '../../machine/files.ts';
 import type { Collector } from '../collector.ts';
 import { platform } from '../platform.ts';
 import { parseNumber, type ReadText, words } from '../../machine/proc.ts';
@@ -35,7 +35,7 @@ export const load: Collector = {
 };
 
 /** Undefined when this process may not see the processes of other users. */
-function countProcesses(read: ReadText, list: Machine['list']): number | undefined {
+function countProcesses(read: ReadText, list: Files['list']): number | undefined {
   const processes = list('/proc').filter((name) => /^\d+$/.test(name));
   if (processes.includes('1')) return processes.length;
   const isRestricted = / - proc \S+ \S*\bhidepid=(?:[24]|invisible|ptraceable)\b/.test(read('/proc/self/mountinfo'));

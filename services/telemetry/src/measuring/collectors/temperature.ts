@@ -1,5 +1,5 @@
 /** Temperatures of the machine: the highest of each kind of sensor, such as the sensors of all cores. */
-import type { Machine } from '../../machine/machine.ts';
+import type { Files } from '../../machine/files.ts';
 import { Unmeasurable } from '../../machine/errors.ts';
 import type { Collected, Collector } from '../collector.ts';
 import { parseNumber, words } from '../../machine/proc.ts';
@@ -46,14 +46,14 @@ interface Input {
 }
 
 class Sensors {
-  readonly #files: Machine;
+  readonly #files: Files;
   /** Paths of inputs that have had a value which an open input does not have. */
   readonly #connected = new Set<string>();
   /** Paths of inputs whose last valid value was hot. */
   readonly #hot = new Set<string>();
   readonly #disks = new Map<string, { readonly operations: string; readonly idleReadings: number }>();
 
-  constructor(files: Machine) {
+  constructor(files: Files) {
     this.#files = files;
   }
 

@@ -5,7 +5,7 @@ import type { FinderView, FindingDraft } from '../../../core/findings/finder.ts'
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { containerStatesKind } from '../../../records/container-states.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import { serviceNameOf } from '../../../machine/unit-names.ts';
 import { portField } from '../../../records/served-ports.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 

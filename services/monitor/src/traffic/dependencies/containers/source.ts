@@ -4,10 +4,10 @@
  */
 import type { NodeId } from '@starling/gossip/format';
 import type { ShortCall } from '../../../records/kubernetes/pod-edges.ts';
-import { addressesOf } from '@starling/telemetry/machine/container-names';
-import type { Machine } from '@starling/telemetry/machine/machine';
-import type { Namespace } from '@starling/telemetry/machine/network-namespaces';
-import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
+import { addressesOf } from '../../../machine/container-names.ts';
+import type { Machine } from '../../../machine/machine.ts';
+import type { Namespace } from '../../../machine/network-namespaces.ts';
+import { isContainerUnit } from '../../../machine/unit-names.ts';
 import { tagOf } from '../../../records/served-ports.ts';
 import { unixPort } from '../../common/service-reports.ts';
 import type { ServerState } from '../edges.ts';

@@ -1,6 +1,6 @@
 /** Evaluates the rules by which a web server admits or refuses the addresses of its clients. */
 import { BlockList, isIP } from 'node:net';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../../machine/connections.ts';
 
 /** The first rule that matches a client decides. A client that no rule matches is admitted. */
 export interface AccessRule {

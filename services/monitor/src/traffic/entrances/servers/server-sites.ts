@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { groupBy } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
-import { isLoopback } from '@starling/telemetry/machine/connections';
+import { isLoopback } from '../../../machine/connections.ts';
 import type { UnwatchedReason, UnwatchedSite } from '../../../records/entrances/record.ts';
 import { type LocalDeclaration, type LocalSites, portDeclaration, type SiteSockets } from '../containers.ts';
 import { entranceNameOf, isChallenge, literalPathOf, requestHostOf, shortestPaths } from '../names.ts';

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
 import type { Files } from '@starling/telemetry/machine/files';
-import { processesIn } from '@starling/telemetry/machine/processes';
+import { processesIn } from '../../../machine/processes.ts';
 import { readApache } from './apache.ts';
 import { readCaddy } from './caddy.ts';
 import { ConfigurationFiles, type ServerConfiguration, type ServerSite } from './configuration.ts';

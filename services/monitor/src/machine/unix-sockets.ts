@@ -4,8 +4,8 @@
  * owner of the socket's file, and the client stays unknown.
  */
 import { groupBy } from '@starling/contract';
-import { ifUnread } from './errors.ts';
-import { type Files, known, type Result, unknown, unknownIfUnread } from './files.ts';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import { type Files, known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
 import { processesIn, usersOf } from './processes.ts';
 import { serviceNameOf } from './unit-names.ts';
 import type { Workload } from './workloads.ts';

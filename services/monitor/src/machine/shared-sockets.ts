@@ -4,9 +4,9 @@
  * The kernel lists both ends of a connection in the namespace of the client.
  */
 import { groupBy } from '@starling/contract';
-import { ifUnread } from './errors.ts';
-import { type Files, known, type Result, unknown, unknownIfUnread } from './files.ts';
-import { type Mount, parseMounts } from './mount-table.ts';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import { type Files, known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
+import { type Mount, parseMounts } from '@starling/telemetry/machine/mount-table';
 import { hasSeparateNetwork, type Namespace, type NetworkNamespaces } from './network-namespaces.ts';
 import { connectionsOf, parseUnixSockets, type UnixListener } from './unix-sockets.ts';
 

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { AddressBook } from '@starling/monitor/traffic/dependencies/addresses';
-import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { readTcpSockets } from './connections.ts';
-import type { Host } from './host.ts';
+import type { Host } from '@starling/telemetry/machine/host';
+import { openFiles } from '@starling/telemetry/machine/files';
 import { openMachine } from './machine.ts';
-import { withOwnAddress } from './own-address.ts';
+import { withOwnAddress } from '@starling/telemetry/machine/own-address';
 import { readListeners } from './sockets.ts';
 
 const line = (local: string, remote: string, state: string): string =>
@@ -24,7 +25,7 @@ it('a node with an address of its own sees only the ports and the connections of
   const whole = { system: {}, read, readAsync: async (path: string) => read(path) } as unknown as Host;
   const time = new VirtualTime();
   const host = withOwnAddress(whole, '127.0.0.2');
-  const machine = openMachine({ host, root: '', clock: time, scheduler: time.scheduler });
+  const machine = openMachine(openFiles({ host, root: '', clock: time, scheduler: time.scheduler }));
   expect(readListeners(machine)).toMatchObject([{ port: 8_000, isLoopbackOnly: false }]);
   expect(await readTcpSockets(machine)).toMatchObject([
     { localPort: 8_000, remotePort: 0 },

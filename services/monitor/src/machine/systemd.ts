@@ -1,6 +1,6 @@
 /** Asks systemd about its units. `systemctl` needs no privileges for that. */
-import { isAbsence, NoAnswerError, orUnknown, reasonOf } from './errors.ts';
-import type { Files } from './files.ts';
+import { isAbsence, NoAnswerError, orUnknown, reasonOf } from '@starling/telemetry/machine/errors';
+import type { Files } from '@starling/telemetry/machine/files';
 
 const properties = [
   'Id',

@@ -1,9 +1,8 @@
 /**
- * The one module through which collectors and features observe the machine (`context.machine`).
+ * The one module through which the monitor's features observe the machine (`context.machine`).
  *
- * - host.ts declares the calls of the operating system, which a test replaces.
- * - files.ts reads files and runs programs, and tells an absent file from a failed read.
- * - This file adds systemd, the container engine and the inventory: the workloads, units, ports, mounts and addresses of one scan.
+ * Telemetry's `Files` reads files and runs programs. This file adds systemd, the container engine and the inventory: the
+ * workloads, units, ports, mounts and addresses of one scan.
  *
  * A feature asks for the inventory in `scheduler.every(scanIntervalMs, ...)`. The scheduler runs all such work at the same
  * moment, so all features share one scan. A part is read when the first feature asks for that part. A part that cannot be
@@ -11,8 +10,8 @@
  */
 import { ContainerEngine } from './container-engine.ts';
 import { type DataMounts, readDataMounts } from './data-mounts.ts';
-import { ifUnread } from './errors.ts';
-import { type Files, type MachineOptions, openFiles } from './files.ts';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import type { Files } from '@starling/telemetry/machine/files';
 import { NetworkNamespaces } from './network-namespaces.ts';
 import { type Port, PortScanner } from './ports.ts';
 import { ReadResults } from './read-results.ts';
@@ -55,8 +54,7 @@ export interface Machine extends Files {
   readonly inventory: (maxAgeMs?: number) => Inventory;
 }
 
-export function openMachine(options: MachineOptions): Machine {
-  const files = openFiles(options);
+export function openMachine(files: Files): Machine {
   const reads = new ReadResults();
   const systemd = new Systemd(files);
   const engine = new ContainerEngine(files);

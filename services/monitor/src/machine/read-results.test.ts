@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { MemoryHost, systemError } from './memory-host.fixture.ts';
+import { systemError } from '../../../telemetry/src/machine/memory-host.fixture.ts';
+import { MemoryHost } from './memory-host.fixture.ts';
 
 function openWithResults(host: MemoryHost) {
   const machine = host.open();

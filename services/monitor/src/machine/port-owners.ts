@@ -5,7 +5,7 @@
 import { withProgramFirst } from '@starling/contract';
 import { PublishedPorts } from './container-names.ts';
 import type { ListedContainer } from './engine-api.ts';
-import type { Files } from './files.ts';
+import type { Files } from '@starling/telemetry/machine/files';
 import { loginUids, serviceGroupsByUser } from './service-users.ts';
 import type { Listener } from './sockets.ts';
 import type { Systemd } from './systemd.ts';

@@ -4,9 +4,10 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { VirtualTime } from '../feature/virtual-time.fixture.ts';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { openFiles } from '@starling/telemetry/machine/files';
 import { type Machine, openMachine } from './machine.ts';
-import { openSystemHost } from './system-host.ts';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
 
 export interface GroupValues {
   readonly cpuSeconds?: number;
@@ -30,7 +31,7 @@ export class MachineTree {
   }
 
   open(time = new VirtualTime()): Machine {
-    return openMachine({ host: openSystemHost(), root: this.root, clock: time, scheduler: time.scheduler });
+    return openMachine(openFiles({ host: openSystemHost(), root: this.root, clock: time, scheduler: time.scheduler }));
   }
 
   write(path: string, text: string): void {

@@ -2,8 +2,8 @@
 import { decodeContainer } from '@starling/contract';
 import type { ContainerEngine } from './container-engine.ts';
 import { nameContainer } from './container-names.ts';
-import { orUnknown } from './errors.ts';
-import type { Files } from './files.ts';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import type { Files } from '@starling/telemetry/machine/files';
 import { publicUnitName } from './unit-names.ts';
 
 interface Identity {
