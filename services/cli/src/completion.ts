@@ -27,6 +27,7 @@ complete -c starling -f -n 'count (__starling_candidates) >/dev/null' -a '(__sta
  * Returns the candidates for the last word. `words` are the words after `starling`. Without candidates, the shell
  * completes file names.
  */
+// oxlint-disable-next-line complexity
 export function completeWords(commands: readonly Command[], words: readonly string[]): string[] {
   const typed = words.slice(words[0] === 'help' && words.length > 1 ? 1 : 0, -1);
   const current = words.at(-1) ?? '';

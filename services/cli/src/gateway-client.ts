@@ -155,6 +155,7 @@ export async function fetchFrom<T>(
   });
 }
 
+// oxlint-disable-next-line complexity
 async function exchange<T>(
   url: string,
   path: string,

@@ -49,6 +49,7 @@ const causesOfKubelet: ReadonlySet<string> = new Set([
   'pods-cannot-start',
 ]);
 
+// oxlint-disable-next-line complexity
 export function firstCommandOf(
   finding: Finding,
   graph: Pick<GraphResponse, 'edges'>,

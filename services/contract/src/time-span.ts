@@ -102,6 +102,7 @@ function readDayWithZone(text: string, today: Date, direction: Direction): Span 
   return time.ok ? momentAt(time.value) : null;
 }
 
+// oxlint-disable-next-line complexity
 function readLocalPeriod(text: string, today: Date, direction: Direction, afterMs: number | undefined): Span | null {
   const spelt = text
     .replace(/\bnoon$/, '12:00')

@@ -103,6 +103,7 @@ class GossipEngine implements Engine {
   }
 }
 
+// oxlint-disable-next-line complexity
 function dispatch(parts: Parts, input: Input): void {
   switch (input.type) {
     case 'started':

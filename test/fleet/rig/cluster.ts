@@ -397,6 +397,7 @@ export class MadeUpCluster {
     };
   }
 
+  // oxlint-disable-next-line complexity
   #runPod(pod: Pod, { startupMs, calls = [], probesServers }: Workload): void {
     const ageMs = this.fleet.nowMs - pod.createdAtMs;
     // A kube-proxy without the API server keeps its rules, so all pods still serve while no machine reaches the API server.

@@ -150,6 +150,7 @@ export class RecordedEngine {
     for (const { onLine } of this.#streams) onLine(line);
   }
 
+  // oxlint-disable-next-line complexity
   #show(list: readonly Listed[] | null): void {
     this.isAway = list === null;
     if (list === null) {

@@ -148,6 +148,7 @@ export class Traffic {
     };
   }
 
+  // oxlint-disable-next-line complexity
   #advance(stream: Stream, requests: number): void {
     const { nowMs, network } = this.#fleet;
     const { client, server, port, style } = stream;

@@ -33,6 +33,7 @@ export interface Statement {
   readonly outlived: Subject[];
 }
 
+// oxlint-disable-next-line complexity
 export function readChat(messages: readonly Message[], system: System): Statement[] {
   const statements: Statement[] = [];
   for (const { atMs, text } of messages) {

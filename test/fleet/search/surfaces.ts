@@ -14,6 +14,7 @@ export async function lastingDisagreements(fleet: Fleet): Promise<string[]> {
   return lasting;
 }
 
+// oxlint-disable-next-line complexity
 async function disagreementsOf(fleet: Fleet): Promise<string[]> {
   const texts: string[] = [];
   const counts = new Map<string, number>();

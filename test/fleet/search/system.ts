@@ -89,6 +89,7 @@ export interface System {
   readonly database: string;
 }
 
+// oxlint-disable-next-line complexity
 export function systemOf(parts: readonly Part[]): System {
   const has = (part: Part): boolean => parts.includes(part);
   if (has('kubernetes')) return clusterSystemOf(parts);

@@ -142,6 +142,7 @@ export class MadeUpShop implements MadeUpSystem {
   /** How each failing check fails, and since when. */
   readonly #failures = new Map<string, Failure>();
 
+  // oxlint-disable-next-line complexity
   constructor(nodes: readonly MadeUpNode[], faults: readonly ShopFault[], nowMs: number) {
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
     this.#nowMs = nowMs;

@@ -136,6 +136,7 @@ export async function request<T>(
   }
 }
 
+// oxlint-disable-next-line complexity
 async function exchange<T>(url: string, method: string, headers: Readonly<Record<string, string>>): Promise<T> {
   let response: Response;
   let text: string;

@@ -201,6 +201,7 @@ function pageSettingsOf(host: HostFolder, invitation: Invitation, addresses: rea
 }
 
 /** Returns the settings that the invitation sets even if the host has them. Seeds that a user has changed are kept. */
+// oxlint-disable-next-line complexity
 function invitedSettings(
   host: HostFolder,
   { cluster, name, seeds, operatorKeys, labels, notify, settings }: Invitation,

@@ -92,6 +92,7 @@ const burstToleranceMs = limits.maxBundleBurst * emissionIntervalMs;
  * (`verified`, check 13), because the state may have changed. A bundle with the number of a stored one passes: only the
  * signatures tell a duplicate from an equivocation.
  */
+// oxlint-disable-next-line complexity
 export function findRejectionReason(
   stage: 'received' | 'verified',
   received: ReceivedBundle,

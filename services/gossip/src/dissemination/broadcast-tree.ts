@@ -56,6 +56,7 @@ export class BroadcastTree {
   }
 
   /** Relays a merged bundle. `previousState` is null when the origin was unknown. */
+  // oxlint-disable-next-line complexity
   broadcast(origin: Origin, stored: StoredBundle, arrival: BundleArrival, previousState: MemberState | null): void {
     const { peers, timers, nowMs } = this.#context;
     // Our own farewell goes to all peers.

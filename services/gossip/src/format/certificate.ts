@@ -83,6 +83,7 @@ interface Extension {
 }
 
 /** Null unless the bytes are exactly one certificate in DER. Its names and its key are not decoded. */
+// oxlint-disable-next-line complexity
 export function decodeCertificate(der: Uint8Array): DecodedCertificate | null {
   const reader = new DerReader();
   const whole = reader.onlyElementOf(der);

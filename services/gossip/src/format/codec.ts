@@ -49,6 +49,7 @@ const signatureBytes = 64;
 export const pushOverheadBytes = 2;
 export const relayedBundleOverheadBytes = 1 + 5 + 3;
 
+// oxlint-disable-next-line complexity
 export function encodeMessage(message: Message, allocator?: Allocator): Uint8Array {
   const length = exactLength(message);
   const writer = new Writer(length === null ? undefined : (allocator?.allocate(length) ?? new Uint8Array(length)));

@@ -87,6 +87,7 @@ export class Joins {
   }
 
   /** Passes the join on, or ends it here by dialling the node that has asked. */
+  // oxlint-disable-next-line complexity
   relay(sender: PeerConnection, join: Join): void {
     const { config, origins, zone, advertise } = this.#context;
     const { address } = join;

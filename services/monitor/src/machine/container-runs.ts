@@ -73,6 +73,7 @@ export function newRun({ id, unit, isOfCompose }: Pick<EngineEvent, 'id' | 'unit
 }
 
 /** @param known the latest run of the event's service, which may be a run of an earlier container */
+// oxlint-disable-next-line complexity
 export function runAfter(known: ContainerRun | undefined, event: EngineEvent): ContainerRun | undefined {
   const { action, atMs, exitCode, signal } = event;
   const isNextAttempt = event.isOfSwarm && action === 'start';

@@ -51,6 +51,7 @@ export function readDataMounts(files: Files): DataMounts | null {
   return { mounts: [...mounts.values()], fstab, automounts };
 }
 
+// oxlint-disable-next-line complexity
 function lifetimeOf(files: Files, mount: Mount, configured: string | undefined): DataMount['lifetime'] {
   const { device, root, mountpoint: path, type, source, options } = mount;
   if (isOnDemand(configured ?? '')) return 'never';

@@ -146,6 +146,7 @@ export const enginePaths = {
 export function parseContainers(answer: string): ListedContainer[] {
   try {
     return (JSON.parse(answer) as ListEntry[]).map(
+      // oxlint-disable-next-line complexity
       ({
         Id,
         Names,

@@ -75,6 +75,7 @@ export function shortenQuotation(quotation: string, maxBytes: number = maxQuotat
   return `${start.slice(0, start.lastIndexOf(' '))} ...`;
 }
 
+// oxlint-disable-next-line complexity
 function quoteWords(text: string): string {
   // Words have the even indexes, and the punctuation and spaces between the words have the odd indexes.
   const pieces = text.split(/((?:[ ()[\]]|[,;](?![^ ()[\]])|[:.!?]{1,3}(?=[ ()[\]]|$))+)/);
@@ -130,6 +131,7 @@ function isProperName(word: string): boolean {
   return /^\p{Lu}[\p{L}'’-]+$/u.test(word) && !/^\p{Lu}\p{Ll}{2,}\p{Lu}/u.test(word) && !isCommonWord(word);
 }
 
+// oxlint-disable-next-line complexity
 function quoteWord(word: string, place: Place): string {
   if (/^(?:\*{3}|[-=>|]|->|=>|'[^' ]+'|PATH|(?:ADDRESS|URL)(?::\d{1,5})?)$/.test(word) && !word.includes('@'))
     return word.startsWith("'") && !mayQuote(word.slice(1, -1), 'name') ? gap : word;

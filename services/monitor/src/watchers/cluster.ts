@@ -153,6 +153,7 @@ function describeTaint({ key, value, effect }: V1Taint): string {
   return `${key}${value ? `=${value}` : ''}:${effect}`;
 }
 
+// oxlint-disable-next-line complexity
 export function machineOf({ metadata, spec, status }: V1Node): ClusterMachine {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const cordonedAt = spec?.taints?.find(({ key }) => key === 'node.kubernetes.io/unschedulable')?.timeAdded;
@@ -198,6 +199,7 @@ export function podOf(pod: V1Pod): ClusterPod {
   };
 }
 
+// oxlint-disable-next-line complexity
 function problemOf({ metadata, status = {} }: V1Pod): string | null {
   const condition = (type: string) => status.conditions?.find((one) => one.type === type);
   const scheduled = condition('PodScheduled');

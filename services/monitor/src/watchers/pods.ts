@@ -50,6 +50,7 @@ function startupMsOf({ startupProbe }: V1Container): number {
   return startupProbe === undefined ? 0 : 1_000 * (initialDelaySeconds + periodSeconds * failureThreshold);
 }
 
+// oxlint-disable-next-line complexity
 export function podStateOf(pod: V1Pod): PodState {
   const { spec, status } = pod;
   const containers = containersOf(pod);

@@ -207,6 +207,7 @@ function cronJobOf({ metadata, spec, status = {} }: V1CronJob): ClusterCronJob {
   };
 }
 
+// oxlint-disable-next-line complexity
 export function deploymentOf({ metadata, spec, status = {} }: V1Deployment): ClusterWorkload {
   const lacksPods = status.conditions?.some(isCreationFailure) === true;
   const isObserved = status.observedGeneration === metadata?.generation;
@@ -241,6 +242,7 @@ function isCreationFailure({ type, status }: { readonly type: string; readonly s
   return type === 'ReplicaFailure' && status === 'True';
 }
 
+// oxlint-disable-next-line complexity
 export function statefulSetOf({ metadata, spec, status }: V1StatefulSet): ClusterWorkload {
   return {
     name: nameOf(metadata),
@@ -257,6 +259,7 @@ export function statefulSetOf({ metadata, spec, status }: V1StatefulSet): Cluste
   };
 }
 
+// oxlint-disable-next-line complexity
 function daemonSetOf({ metadata, spec, status }: V1DaemonSet): ClusterWorkload {
   return {
     name: nameOf(metadata),
@@ -274,6 +277,7 @@ function daemonSetOf({ metadata, spec, status }: V1DaemonSet): ClusterWorkload {
 }
 
 /** Returns null for an event that names no obstacle of a pod. */
+// oxlint-disable-next-line complexity
 export function warningOf(event: Partial<CoreV1Event>): ClusterWarning | null {
   const { involvedObject, reason = '', message = '', source, series, lastTimestamp, eventTime, metadata } = event;
   const kind = involvedObject?.kind ?? '';

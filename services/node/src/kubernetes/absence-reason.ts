@@ -47,6 +47,7 @@ const reasonsByStatus: Readonly<Record<string, AbsenceReason>> = {
   NodeShutdown: 'machine-shutdown',
 };
 
+// oxlint-disable-next-line complexity
 export function podFacts({ metadata, status }: V1Pod): PodFacts {
   const condition = (type: string) => status?.conditions?.find((one) => one.type === type);
   const disruption = condition('DisruptionTarget');

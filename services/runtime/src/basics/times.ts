@@ -54,6 +54,7 @@ const timeWithMonthName = /^[a-z]{3},? .*\b\d\d:\d\d:\d\d (?:(?:UTC|GMT) \d{4}|U
  * Returns Unix milliseconds. `direction` says whether a distance, and a time without a date, lie before or after `nowMs`.
  * A time without a time zone is rejected, since the machines and the user may be in different zones.
  */
+// oxlint-disable-next-line complexity
 export function readTime(text: string, nowMs: number, direction: 'past' | 'future' = 'past'): Parsed<number> {
   const trimmed = text.trim();
   const distanceMs = direction === 'past' ? parseTimeAgo(trimmed) : parseDuration(trimmed);

@@ -72,6 +72,7 @@ export class SourceStates {
     });
   }
 
+  // oxlint-disable-next-line complexity
   #track(report: SourceReport, previous: Tracked | undefined, wallMs: number): Tracked {
     const { kind, name, state, reason } = report;
     if (state === 'pending' && previous !== undefined) return previous;

@@ -233,6 +233,7 @@ function exporterReader(
   };
 }
 
+// oxlint-disable-next-line complexity
 function addSource(
   { kind, name, outcome, parent, earlier = [] }: Source,
   previous: Series,

@@ -177,6 +177,7 @@ function initializeLabels(counters: Counters): void {
   for (const limit of reportedLimits) counters.limits.inc({ limit }, 0);
 }
 
+// oxlint-disable-next-line complexity
 function count(counters: Counters, event: EngineEvent): void {
   switch (event.type) {
     case 'bundle-merged':

@@ -70,6 +70,7 @@ export class ViewUpdater {
   }
 
   /** Applies one event of the gossip engine. Call this method for every event, in order. */
+  // oxlint-disable-next-line complexity
   onEvent(event: EngineEvent, now: Now): void {
     const timeline = this.#table.timeline;
     this.isolation.onEvent(event, now);

@@ -63,6 +63,7 @@ export const incidentsCommand = defineCommand({
     'withdraw-note': { value: 'id', help: 'erase a note of one incident on all nodes; the incident lists the ids' },
     ...requestIdFlag,
   },
+  // oxlint-disable-next-line complexity
   async run({ 'withdraw-note': withdrawnNote, 'request-id': requestId, ...values }): Promise<number> {
     const { node, since, cause, json, csv, markdown, note, namespace, selector, ...target } = values;
     if (json && csv) throw new UsageError('Choose either --json or --csv.');

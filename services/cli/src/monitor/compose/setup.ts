@@ -40,6 +40,7 @@ const tunnelAdvice = `To reach it, run: ssh -L ${pagePort}:127.0.0.1:${pagePort}
 const automaticPageFile = 'automatic-page';
 
 /** @throws CommandError */
+// oxlint-disable-next-line complexity
 export async function setUpHost(
   host: HostFolder,
   operator: OperatorFolder,

@@ -31,6 +31,7 @@ export function isMailUrl({ protocol }: URL): boolean {
   return protocol === 'smtp:' || protocol === 'smtps:';
 }
 
+// oxlint-disable-next-line complexity
 export function readMailAddress(url: URL): Result<MailAddress> {
   const fail = (reason: string): Result<MailAddress> => ({ ok: false, reason });
   if (url.hostname === '' || url.pathname.length > 1 || url.hash !== '')

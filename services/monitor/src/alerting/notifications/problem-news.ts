@@ -230,6 +230,7 @@ export class ProblemNews {
   }
 
   /** Notes the changes of the problem and of its message counters. Call this method before planning. */
+  // oxlint-disable-next-line complexity
   observe(nowMs: number): void {
     const { state, finding } = this.problem;
     const before = this.#observed;

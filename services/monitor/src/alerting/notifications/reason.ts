@@ -81,6 +81,7 @@ export function reasonToSend(present: Present, told: Told, recipient: Recipient)
 }
 
 /** Returns what has changed since the last message. An acknowledged incident gets no message that only says that it lasts. */
+// oxlint-disable-next-line complexity
 export function newsOf(present: Present, told: Told): Reason | null {
   const { role, state, isAcknowledged } = present;
   if (present.isExplained && state !== 'ended' && told.begun && !told.affected) return 'superseded';
@@ -117,6 +118,7 @@ function changesOfEnd(reason: End): Changes {
 }
 
 /** Returns how a message changes the counters of its problem. */
+// oxlint-disable-next-line complexity
 export function changesOf(reason: Reason, present: Present, told: Told): Changes {
   if (isEnd(reason)) return changesOfEnd(reason);
   if (reason === 'muted') return { muted: 'odd' };

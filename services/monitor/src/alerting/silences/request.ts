@@ -15,6 +15,7 @@ export interface SilenceRequest extends Omit<SilenceValue, 'by' | 'client'> {
  * Parses a request for a silence. A node or label that matches nothing is rejected, since a typo would otherwise show
  * only when people are paged.
  */
+// oxlint-disable-next-line complexity
 export function readSilenceRequest(query: Query, nodes: readonly NodeStatus[], nowMs: number): SilenceRequest {
   const { node = '', label = '', rule = '', reason = '' } = query;
   const reject = (detail: string): ProblemError => new ProblemError('malformed-request', detail);

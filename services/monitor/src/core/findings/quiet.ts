@@ -2,7 +2,6 @@
  * The only place that makes a finding non-alerting, which the linter enforces. So each finding that sends no message
  * names its reasons, which the table in `services/contract/src/quiet-reasons.ts` explains.
  */
-/* eslint-disable no-restricted-syntax -- This file sets the fields for all other files. */
 import type { Finding, QuietReasonName } from '@starling/contract';
 
 /** Whether a finding sends no message, and why. */

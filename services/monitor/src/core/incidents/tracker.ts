@@ -218,6 +218,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     };
   }
 
+  // oxlint-disable-next-line complexity
   #onVanished(
     vanished: Tracked[],
     firing: ReadonlySet<Tracked>,

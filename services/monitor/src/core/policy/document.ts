@@ -64,6 +64,7 @@ async function parseYamlOrThrow(original: string): Promise<Parsed<DocumentNode |
     },
   });
   let values = 0;
+  // oxlint-disable-next-line complexity
   const convert = (node: unknown, parentOffset: number, depth: number): DocumentNode => {
     const offset = (yaml.isNode(node) ? node.range?.[0] : undefined) ?? parentOffset;
     const invalid = (reason: string): Error => new InvalidValue(`invalid YAML: ${reason}`, { offset });

@@ -173,6 +173,7 @@ export class Judgement {
     return rounded(measure === 'rate' ? window.rate : window.newest + window.trend * daySeconds);
   }
 
+  // oxlint-disable-next-line complexity
   #judge(value: number, { reason, facts, isTimeout }: ReadingDetails, { monotonicMs, wallMs }: Now): void {
     const { above, below, critical, keepSeconds } = this.#rule;
     const threshold = above ?? below ?? 0;

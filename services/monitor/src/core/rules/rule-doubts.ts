@@ -27,6 +27,7 @@ const userFlag = /(?:^|_)(?:up|healthy)$|^probe_success$/;
  * Checks a rule for likely mistakes. `given` has the fields that the user wrote, and `original` is the rule that the
  * user overrides.
  */
+// oxlint-disable-next-line complexity
 export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | undefined): CheckedRule {
   const doubts: string[] = [];
   const isAbove = rule.above !== undefined;

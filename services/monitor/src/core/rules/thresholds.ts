@@ -30,6 +30,7 @@ const unitsPerSecond: Readonly<Record<string, number>> = {
 };
 
 /** Parses a threshold such as "25h" or "10GB". Returns null if the text is neither a duration nor a size. */
+// oxlint-disable-next-line complexity
 export function readThreshold(
   text: string,
   { metric, measure }: { readonly metric: string; readonly measure?: Rule['measure'] },

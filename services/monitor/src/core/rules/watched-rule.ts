@@ -279,6 +279,7 @@ export class WatchedRule {
     return !this.#isSettled || failedSources.has(source);
   }
 
+  // oxlint-disable-next-line complexity
   #findGaps(readings: ReadonlyMap<string, Reading>, { now, failedSources }: UpdateContext): void {
     this.#startedAtMs ??= now.monotonicMs;
     this.#isSettled = now.monotonicMs - this.#startedAtMs >= firstValueMs;

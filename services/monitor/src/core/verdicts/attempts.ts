@@ -136,6 +136,7 @@ class FailureShare {
     return true;
   }
 
+  // oxlint-disable-next-line complexity
   add({ hasFailed, failuresForDown = 2, dueAttempts = 0 }: Attempt, now: Now, limits: QualityLimits): void {
     const limit = limits.unreliableShare ?? defaultUnreliableShare;
     if (hasFailed) {

@@ -21,6 +21,7 @@ export interface ServiceSources {
 const unmeasured = { cpu: null, memoryBytes: null } as const;
 
 /** Services in trouble come first, and then the containers, so that a full record drops the least interesting rows. */
+// oxlint-disable-next-line complexity
 export function serviceRows({ usage, containers, runOf, units }: ServiceSources): ServiceRow[] {
   const rows = new Map<string, ServiceRow>();
   for (const [unit, used] of usage)

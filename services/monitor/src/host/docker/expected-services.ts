@@ -85,6 +85,7 @@ export class ExpectedServices {
   }
 
   /** Returns the overdue services, and the absent services that may explain or belong to another finding. */
+  // oxlint-disable-next-line complexity
   update(engine: EngineState, nowMs: number): readonly ContainerAbsence[] {
     const dueBefore = this.#dueSinceMs;
     this.#dueSinceMs = new Map();

@@ -21,6 +21,7 @@ const evidenceMs = 24 * 3_600_000;
 export const unhealthyDelayMs = 60_000;
 
 /** @param unhealthySinceMs undefined unless the container is unhealthy */
+// oxlint-disable-next-line complexity
 export function faultOf(run: ContainerRun, unhealthySinceMs: number | undefined, nowMs: number): ContainerFault | null {
   const { unit, exit, isOfCompose, hasPorts, isRemoved, serviceFromMs = Infinity } = run;
   const ending = endingOfContainer(run);

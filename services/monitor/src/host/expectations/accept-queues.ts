@@ -78,6 +78,7 @@ export class AcceptQueues {
     return sightings > 1 || waiting >= longQueue || frozenSinceMs !== undefined ? sinceMs : undefined;
   }
 
+  // oxlint-disable-next-line complexity
   async update<Port extends Listener>(
     listeners: readonly Port[],
     nowMs: number,

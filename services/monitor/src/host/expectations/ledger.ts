@@ -264,6 +264,7 @@ export class Ledger {
     entry.state = entry.isReported ? 'failing' : 'working';
   }
 
+  // oxlint-disable-next-line complexity
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     this.#verdicts.set(entry, verdict);
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);

@@ -102,6 +102,7 @@ export class TimeLeft {
    * Updates the forecasts. `readings` must contain all of the machine's metrics, because a resource without a reading
    * loses its forecast.
    */
+  // oxlint-disable-next-line complexity
   update(readings: readonly Reading[], nowMs: number): void {
     const tracked = new Map<string, Tracked>();
     const named = (name: string): Reading[] => readings.filter(({ metric }) => metric.name === name);
@@ -162,6 +163,7 @@ export class TimeLeft {
   }
 }
 
+// oxlint-disable-next-line complexity
 function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, measured: Measured): Estimate | null {
   const { share, atMs, swapShare, isCleaned, isUnderPressure } = measured;
   if (last === null && (share < kind.from || share > kind.until)) return null;

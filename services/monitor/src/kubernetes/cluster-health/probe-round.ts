@@ -53,6 +53,7 @@ const dnsRetryMs = 1_900;
 const upstreamName = 'starling.invalid';
 const kubeProxyPort = 10_256;
 
+// oxlint-disable-next-line complexity
 export async function runProbeRound(
   options: RoundOptions,
   known: ProbeKnowledge,

@@ -71,6 +71,7 @@ export class WorkloadHistory {
    * Evaluates the present status. Returns a problem if the workload has no ready pod or its rollout is stuck.
    * @param isFinishing true if the containers exit with 0 and wait for their restart
    */
+  // oxlint-disable-next-line complexity
   evaluate(met: Hindrance | undefined, isFinishing: boolean, nowMs: number, graceMs: number): WorkloadProblem | null {
     const { name, desired, ready, isPastDeadline, startupMs = 0 } = this.workload;
     this.#noteLoss(isFinishing, nowMs);

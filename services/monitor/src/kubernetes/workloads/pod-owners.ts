@@ -85,6 +85,7 @@ export class PodOwners {
   }
 }
 
+// oxlint-disable-next-line complexity
 function workloadOf(
   { name, kind }: ObjectReference,
   pods: readonly WorkloadPod[],

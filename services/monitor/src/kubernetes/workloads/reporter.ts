@@ -274,6 +274,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
    * Returns the obstacles that still hold pods back, and the workloads whose containers merely finish. A warning counts
    * only while the status of its workload or its pod confirms the warning.
    */
+  // oxlint-disable-next-line complexity
   #readWarnings(
     snapshot: WorkloadSnapshot,
     owned: OwnedPods,

@@ -68,6 +68,7 @@ export class PackageLog {
    * Returns the changes of each package manager run that began or continued since the last call. Packages for which
    * `isRunning` returns true are named first.
    */
+  // oxlint-disable-next-line complexity
   read(isRunning: (packageName: string) => boolean): JournalEntry[] {
     const before = this.#position;
     for (const path of new Set([before?.path ?? dpkgLog, dpkgLog, ...databases])) {

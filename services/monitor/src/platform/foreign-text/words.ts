@@ -41,6 +41,7 @@ export function mayQuote(word: string, place: Place): boolean {
 }
 
 /** An identifier consists of words, as `max_connections` and `NullPointer` do. A random token does not. */
+// oxlint-disable-next-line complexity
 function mayQuoteIdentifier(word: string, place: Place): boolean {
   if (!/^(?:--|[$_]{1,2})?[A-Za-z][\w$]*(?:(?:[.\\#-]|::|->)[A-Za-z\d_$]+)*$/.test(word)) return false;
   const parts = word.match(/[A-Z]{2,}(?![a-z])|[A-Z]?[a-z]+|[A-Z]/g) ?? [];

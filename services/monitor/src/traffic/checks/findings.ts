@@ -95,6 +95,7 @@ export function isExpiring(certificate: CertificateDates, nowMs: number): boolea
   return nowMs > expiringFromMs(certificate);
 }
 
+// oxlint-disable-next-line complexity
 function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: VerdictMemory): FindingDraft[] {
   const { check, certificate, isFaultOfProbers } = verdict;
   const undecidedForMs = memory.undecidedForMs(verdict);

@@ -311,6 +311,7 @@ function qualityOf({ check, attempts: { quality }, lastFailure }: Task): CheckQu
   return { check: check.id, quality, failure: quality.unreliable && lastFailure };
 }
 
+// oxlint-disable-next-line complexity
 function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, pace: Pace, nowMs: number): Task {
   const sameCheck = earlier?.vote.check === check.id ? earlier.vote : undefined;
   const isRecent = earlier !== undefined && Math.abs(nowMs - earlier.atMs) <= maxGapMs;

@@ -128,6 +128,7 @@ function placesOf(check: ServiceCheck, ids: readonly NodeId[], view: FinderView)
   return ids.flatMap((id) => nodeById(view.nodes, id) ?? []).map((node) => placeOf(check, node, view));
 }
 
+// oxlint-disable-next-line complexity
 function placeOf(check: ServiceCheck, node: NodeStatus, view: FinderView): CheckPlace {
   const nowMs = Date.parse(view.asOf.time);
   const record = view.record(votesKind, node.id);

@@ -152,6 +152,7 @@ export class EdgeLedger {
   }
 
   /** Returns the edges whose servers may refuse connections, although they do not say that they are down. */
+  // oxlint-disable-next-line complexity
   update(scan: EdgeScan): Edge[] {
     const elapsedMs = scan.nowMs - this.#scannedAtMs;
     const sightings = new Map<Edge, Sighting[]>();

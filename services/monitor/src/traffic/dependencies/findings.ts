@@ -65,6 +65,7 @@ function reboundOf(server: NodeId, { port, owner }: ServedPort, sinceMs: number,
   };
 }
 
+// oxlint-disable-next-line complexity
 function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
   const { server, port, served, failing, sinceMs, place, about, servedBy } = target;
   const confirmed = failing.filter(({ state }) => state === 'failing');

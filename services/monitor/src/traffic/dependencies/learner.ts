@@ -134,6 +134,7 @@ export class Learner {
    * Reads the counters of the client's namespaces, and scans one of the namespaces if that is due. Call this method once
    * in each `learnerLimits.tickMs`.
    */
+  // oxlint-disable-next-line complexity
   async tick(directories: readonly string[]): Promise<void> {
     const { clock, random } = this.#context;
     const { tickMs } = learnerLimits;

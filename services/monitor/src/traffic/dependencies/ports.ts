@@ -137,6 +137,7 @@ export class PortJudge {
   }
 
   /** @param hasResets true while this machine refuses unusually many connections */
+  // oxlint-disable-next-line complexity
   onListeners(listeners: readonly PortListener[], hasResets: boolean, { monotonicMs: nowMs, wallMs }: Now): void {
     for (const port of this.#ports.values()) port.isListening = false;
     for (const listener of listeners) {
@@ -176,6 +177,7 @@ export class PortJudge {
    * @param isOwnAddress says whether a client is on this machine
    * @param hasUntracedClients true if this machine has accepted connections that have left no trace
    */
+  // oxlint-disable-next-line complexity
   onFlows(
     { incoming, unserved }: Flows,
     usedByMembers: ReadonlySet<number>,

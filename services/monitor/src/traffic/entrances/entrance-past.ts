@@ -102,6 +102,7 @@ export class EntrancePast implements Learned {
   }
 
   /** Returns the result as a typed check would have got it. The probe has let every status below 500 pass. */
+  // oxlint-disable-next-line complexity
   judge(visit: VisitResult, nowMs: number, circumstances: Circumstances = {}): ProbeResult {
     if (!isConclusive(visit.outcome)) return visit;
     this.hadValidCertificate ||= visit.certificateFailure === null;

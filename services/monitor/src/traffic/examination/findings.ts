@@ -34,6 +34,7 @@ const causesBySign = {
   crowded: 'service-crowded',
 } as const;
 
+// oxlint-disable-next-line complexity
 export function withCulprits(findings: readonly Finding[], view: FinderView, graph?: Graph): readonly Finding[] {
   const reports = view.nodes.flatMap(({ id, state }) => {
     const own = state === 'alive' ? view.record(serviceReportsKind, id) : undefined;

@@ -122,6 +122,7 @@ export class LogJudge {
    * Returns the new errors of a unit. The list is empty only if every source was read and compared with its past.
    * @param isSuspect true if the unit shows another sign of a fault, so that an error need not repeat
    */
+  // oxlint-disable-next-line complexity
   async newErrors(unit: string, symptomAtMs: number, nowMs: number, isSuspect = false): Promise<Result<FoundLine[]>> {
     const log = this.#logs.get(unit);
     if (log === undefined) return unknown('its unit is not known');

@@ -73,6 +73,7 @@ function observationsOf(
   const { leadType } = kindOf(cause);
   const quotations = new Set([factsOf(finding).line]);
   let hasWait = leadType === 'wait';
+  // oxlint-disable-next-line complexity
   return [...path, ...nearby].flatMap((id) => {
     const report = reportOf(id, graph, view);
     const { type, node, name } = parseSubject(id);

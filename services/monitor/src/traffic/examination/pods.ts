@@ -29,6 +29,7 @@ export function examinePods(context: FeatureContext & Needs<'findings' | 'graph'
   let examined = new Set<string>();
   let reports: readonly PodReport[] = [];
   let isBusy = false;
+  // oxlint-disable-next-line complexity
   const examine = async (): Promise<void> => {
     const nowMs = clock.now().wallMs;
     const starts = context.findings().filter((finding) => isSymptom(finding) || isDead(finding));

@@ -151,6 +151,7 @@ export class Sampler {
   }
 
   /** Samples the namespace of the host, and returns its TCP connections as far as `ss` has shown them. */
+  // oxlint-disable-next-line complexity
   async sampleHost(listeners: Listeners | null, context: SampleContext): Promise<readonly Connection[]> {
     const { machine } = this.#context;
     const hasOwnUnits = this.#showsNames && machine.root === '' && machine.host.system.ownAddress === undefined;

@@ -106,6 +106,7 @@ export function parseConnections(
   listeners: Listeners,
   containers: Containers = new Map(),
 ): Connection[] {
+  // oxlint-disable-next-line complexity
   return output.split(/\n(?=\S)/).flatMap((text): Connection | [] => {
     const [, unread, local, localPort, remote, remotePort] = socketLine.exec(text) ?? [];
     if (unread === undefined) return [];

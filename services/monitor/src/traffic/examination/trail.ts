@@ -98,6 +98,7 @@ function trailOf(symptom: SubjectId, cause: SubjectId, graph: Graph, view: Finde
     (id === end || hasEnded || (end !== undefined && end !== symptom && isReportDue(id, view)));
   if (path.some((id) => id !== end && unitOf(id, graph) !== undefined && isLeftOut(id)))
     path.splice(0, path.length - 1);
+  // oxlint-disable-next-line complexity
   const services = (hasReports ? ids : []).flatMap((id): ExaminedService | [] => {
     const report = reports.get(id);
     const { type, node } = parseSubject(id);

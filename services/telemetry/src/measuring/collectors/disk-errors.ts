@@ -103,6 +103,7 @@ class MdArrays {
     return numbers.includes(device.slice('md'.length));
   }
 
+  // oxlint-disable-next-line complexity
   async #stateOf(device: string): Promise<ArrayState> {
     const read = (file: string): Promise<string> => this.#machine.readAsync(`/sys/block/${device}/md/${file}`);
     const before = this.#states?.get(device);
