@@ -41,7 +41,6 @@ const projects = {
   recording: { ...hosts, include: ['test/hosts/compose/write-recording.ts'] },
 
   smoke: { ...processes, globalSetup: ['test/support/build-node.ts'], include: [`${integration}/quic-gossip.test.ts`] },
-  mocking: { experimental: { viteModuleRunner: true }, include: ['services/node/src/compose.test.ts'] },
   'slow-unit': {
     ...virtual,
     ...timeout(4),

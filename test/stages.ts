@@ -56,7 +56,7 @@ export const stages: readonly Stage[] = [
     name: 'fast',
     isInGate: true,
     hangMinutes: 15,
-    steps: [{ projects: ['smoke', 'unit', 'mocking'] }],
+    steps: [{ projects: ['smoke', 'unit'] }],
   },
   {
     name: 'checks',

@@ -12,7 +12,7 @@ import {
 } from '../../services/telemetry/src/prometheus/process-metrics.ts';
 import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.ts';
 import { networkExposition } from '../../services/telemetry/src/prometheus/network-exposition.ts';
-import { settingDefinitions } from '../../services/node/src/monitor/settings.ts';
+import { settingDefinitions } from '../support/node-settings.ts';
 import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,

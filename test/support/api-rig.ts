@@ -14,7 +14,7 @@ import { sendRequest } from './http-response.ts';
 import { findingsOfView } from './network-view.ts';
 import type { Api, ApiOptions } from '../../services/node/src/api/api-types.ts';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import { monitorHandlers } from '../../services/node/src/monitor/handlers.ts';
+import { monitorHandlers } from '../../services/monitor/src/node/handlers.ts';
 
 export const host = '127.0.0.1';
 /** The answering node. */
@@ -60,7 +60,7 @@ export class ApiRig {
       unsavedAmong: () => Promise.resolve([]),
       onViewed: () => undefined,
       findings,
-      monitorHandlers: monitorHandlers(findings, clock),
+      plugInHandlers: monitorHandlers(findings, clock),
       handlers: {
         testNotifications: () => ({ asOf: this.view.asOf(), sinks: [{ name: 'webhook example.org', error: null }] }),
       },

@@ -7,21 +7,10 @@ import { eventually } from '../../../test/support/eventually.ts';
 import { composeNode } from './compose.ts';
 import { Driver } from '../../network/src/driver/driver.ts';
 import { createLog } from '@starling/runtime';
-import { readSettings } from './monitor/settings.ts';
-
-// Unit tests share their workers. A module that an earlier file has loaded would not see the mock.
-vi.hoisted(() => vi.resetModules());
-
-const api = vi.hoisted(() => {
-  const ending: { end: () => void } = { end: () => undefined };
-  /** Resolves when the test calls `ending.end`. */
-  const close = vi.fn(() => new Promise<void>((resolve) => (ending.end = resolve)));
-  return { close, ending };
-});
-vi.mock('./api/api.ts', () => ({
-  startApi: () =>
-    Promise.resolve({ address: { host: '127.0.0.1', port: 1 }, streams: 0, reload: () => undefined, close: api.close }),
-}));
+import type { Api } from './api/api-types.ts';
+import { readTelemetryOnlySettings } from './telemetry-only.ts';
+import { type Platform, systemPlatform } from './wiring/platform.ts';
+import type { ProcessContext } from './wiring/resources.ts';
 
 it('leaves the network before it closes the API, whose clients could delay that', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-compose-'));
@@ -32,7 +21,7 @@ it('leaves the network before it closes the API, whose clients could delay that'
   writeFileSync(join(trust, 'ca.crt'), authority.root);
   writeFileSync(join(certificates, 'tls.crt'), leaf.cert);
   writeFileSync(join(certificates, 'tls.key'), leaf.key, { mode: 0o600 });
-  const settings = readSettings(
+  const settings = readTelemetryOnlySettings(
     {
       STARLING_NAME: 'a',
       STARLING_DATA_DIR: join(folder, 'data'),
@@ -40,25 +29,28 @@ it('leaves the network before it closes the API, whose clients could delay that'
       STARLING_TRUST_DIR: trust,
       STARLING_LISTEN: '127.0.0.1:0',
       STARLING_METRICS_LISTEN: '127.0.0.1:0',
-      STARLING_PROBES: 'false',
-      STARLING_CHANGES: 'false',
-      STARLING_DEPENDENCIES: 'false',
+      STARLING_TELEMETRY_ONLY: 'true',
       STARLING_LOG_LEVEL: 'fatal',
     },
     [],
   );
   const driverStop = vi.spyOn(Driver.prototype, 'stop');
-  const node = await composeNode(settings, {
+  const closing = Promise.withResolvers<void>();
+  const close = vi.fn(() => closing.promise);
+  const api: Api = { address: { host: '127.0.0.1', port: 1 }, streams: 0, reload: () => undefined, close };
+  const platform: Platform = { ...systemPlatform, startApi: async () => api };
+  const context: ProcessContext = {
     log: createLog(settings.log, { write: () => undefined }),
     logLinesDropped: () => 0,
     onFatalError: (error) => expect.fail(error.message),
     stopProcess: () => expect.fail('the node stops'),
     stopping: new AbortController().signal,
-  });
+  };
+  const node = await composeNode(settings, context, platform);
   const stopped = node.stop();
-  await eventually('the API to be closed', () => api.close.mock.calls.length === 1);
+  await eventually('the API to be closed', () => close.mock.calls.length === 1);
   expect(driverStop.mock.settledResults).toMatchObject([{ type: 'fulfilled' }]);
-  api.ending.end();
+  closing.resolve();
   await stopped;
   rmSync(folder, { recursive: true });
 });

@@ -1,39 +1,44 @@
-/** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
+/**
+ * Starts the services of a node, and stops them in reverse. `wiring/` connects each service.
+ *
+ *   Service    Door           Gets                                          Gives
+ *   transport  `Member`       dial, send and close, from the engine         connections and messages, to the engine
+ *   engine     `Member`       commands: `member.submit`, and `sample`       events: records, members, peers, questions
+ *   telemetry  `view`         every event                                   samples, and the commands of its features
+ *   plug-in    `NodeMode`     every event after the view, and each reading  records and other commands, findings, handlers
+ *   API        `ApiOptions`   the view, the findings and the handlers       the commands "watched" and "dismissed"
+ *
+ * Transport and engine make up the member of the network. The member exists early, so that the others can submit commands.
+ * But it starts last, when everybody listens to its events, and stops first: the node leaves the network before it closes
+ * the API, whose clients could delay the farewell.
+ */
 import { readFileSync } from 'node:fs';
 import { openFiles } from '@starling/telemetry/machine/files';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { withOwnAddress } from '@starling/telemetry/machine/own-address';
 import { formatHostPort, type Workload } from '@starling/runtime';
-import {
-  createRandom,
-  openIdentity,
-  readSeeds,
-  StateFile,
-  systemClock,
-  systemScheduler,
-  withListenErrors,
-} from '@starling/network';
+import { createRandom, openIdentity, readSeeds, StateFile, systemClock, systemScheduler } from '@starling/network';
+import type { NodeMode, RunningMode } from '@starling/telemetry/feature/plug-in';
+import { RunningFeatures } from '@starling/telemetry/feature/running-features';
 import { Checkpoints } from '@starling/telemetry/saving/checkpoints';
 import { blockFilesIn } from './block-files.ts';
+import { loadFullNode } from './modes.ts';
 import type { Settings } from './own-settings.ts';
 import { telemetryOnlyMode } from './telemetry-only.ts';
 import { UnsavedFiles } from './unsaved-files.ts';
+import { openApi } from './wiring/api.ts';
 import type { NodeBase } from './wiring/base.ts';
 import type { ProcessContext } from './wiring/resources.ts';
-import { RunningFeatures } from './wiring/features.ts';
 import { createGossip } from './wiring/gossip.ts';
 import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.ts';
 import { startMeasuring } from './wiring/measuring.ts';
 import { MetricsEndpoint } from './wiring/metrics-endpoint.ts';
-import type { NodeMode, OnStop, RunningMode } from './wiring/mode.ts';
-import { systemPlatform } from './wiring/platform.ts';
+import { type Platform, systemPlatform } from './wiring/platform.ts';
 
 export interface RunningNode {
   /** Tells the peers that this node leaves, then stops everything. */
   stop(): Promise<void>;
 }
-
-type Stop = () => Promise<void> | void;
 
 /** In a larger network, a node has so much work that V8's compilers are worth their memory. */
 const maxNodesOfLittleWork = { joining: 100, joined: 500 } as const;
@@ -48,7 +53,11 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 };
 
 /** Resolves when the node runs. Until then it is live, but not ready. @throws StartError */
-export async function composeNode(settings: Settings, context: ProcessContext): Promise<RunningNode> {
+export async function composeNode(
+  settings: Settings,
+  context: ProcessContext,
+  platform: Platform = systemPlatform,
+): Promise<RunningNode> {
   let isIncarnationUnsaved = false;
   const identity = await openIdentity(settings.dataDir, (error) => {
     isIncarnationUnsaved = error !== null;
@@ -56,10 +65,10 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     else context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`);
   });
   try {
-    const monitor = settings.isTelemetryOnly ? null : await import('./monitor/monitor.ts');
+    const full = settings.isTelemetryOnly ? null : await loadFullNode();
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
-    const mode = (await monitor?.openMonitorMode(version, kubernetesApi)) ?? telemetryOnlyMode;
+    const mode = (await full?.openMode(version, kubernetesApi?.client ?? null)) ?? telemetryOnlyMode;
     const scheduler = systemScheduler;
     const { hostRoot, ownAddress } = settings.telemetry;
     const host = ownAddress === null ? openSystemHost() : withOwnAddress(openSystemHost(), ownAddress);
@@ -75,7 +84,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       blockStorage: blockFilesIn(settings.dataDir),
       otherUnsavedFiles: () => (isIncarnationUnsaved ? ['incarnation'] : []),
-      platform: systemPlatform,
+      platform,
       kubernetesApi,
     };
     const node = await startNode(base, mode);
@@ -88,44 +97,45 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
 
 /** Starts all parts of a node on the given base. The virtual fleet calls this function too. @throws StartError */
 export async function startNode(base: NodeBase, mode: NodeMode): Promise<RunningNode> {
-  const running: Stop[] = [];
-  const stop = async (): Promise<void> => {
-    for (const stopOne of running.splice(0).reverse()) await stopOne();
-  };
-  try {
-    const unsaved = new UnsavedFiles(base.scheduler, base.otherUnsavedFiles);
-    const blockStorage = unsaved.watchBlocks(base.blockStorage);
-    const checkpoints = await Checkpoints.open(blockStorage, base.scheduler, (err) =>
-      base.log.error({ err }, 'Some measurements cannot be saved; a crash would lose them'),
-    );
-    running.push(() => checkpoints.close());
-    const storage = checkpoints.cover(unsaved.watch(base.storage));
-    await startParts({ ...base, storage, blockStorage }, mode, unsaved, (stopOne) => running.push(stopOne));
-    return { stop };
-  } catch (error) {
-    await stop();
-    throw error;
-  }
+  // If a start fails, `await using` stops the parts that run.
+  await using stack = new AsyncDisposableStack();
+  const unsaved = new UnsavedFiles(base.scheduler, base.otherUnsavedFiles);
+  const blockStorage = unsaved.watchBlocks(base.blockStorage);
+  const checkpoints = await Checkpoints.open(blockStorage, base.scheduler, (err) =>
+    base.log.error({ err }, 'Some measurements cannot be saved; a crash would lose them'),
+  );
+  stack.defer(() => checkpoints.close());
+  const storage = checkpoints.cover(unsaved.watch(base.storage));
+  await startServices({ ...base, storage, blockStorage }, mode, unsaved, stack);
+  const running = stack.move();
+  return { stop: () => running.disposeAsync() };
 }
 
-async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles, onStop: OnStop): Promise<void> {
-  const { settings, identity, version, clock, platform, log } = base;
+async function startServices(
+  base: NodeBase,
+  mode: NodeMode,
+  unsaved: UnsavedFiles,
+  stack: AsyncDisposableStack,
+): Promise<void> {
+  const { settings, identity, platform, log } = base;
   // A mistake in the seeds ends the start before the node waits for its certificate.
   readSeeds(settings);
   const endpoint = new MetricsEndpoint(base, mode.kinds);
   const metricsPort = await endpoint.open();
-  onStop(() => metricsPort.close());
+  stack.defer(() => metricsPort.close());
 
   const certificates = await platform.openCertificates(base, (reason) => (endpoint.requestWaitsFor = reason));
   const labels = await readNodeLabels(base);
-  const prepared = await mode.prepare?.(base, onStop);
+  const prepared = await mode.prepare?.(base, stack);
+
+  // Telemetry measures the machine.
   const features = new RunningFeatures();
   const measuring = startMeasuring({ ...base, ...prepared }, labels, features, unsaved, (): string[] =>
     view.ownConditions().flatMap(({ metric }) => metric ?? []),
   );
-  onStop(() => measuring.stop());
+  stack.defer(() => measuring.stop());
 
-  // The features may cause events while they start.
+  // Transport and engine, whose events build telemetry's view. The features may cause events while they start.
   let runningMode: RunningMode | null = null;
   let isCatchingUp = false;
   const { member, view, kubernetes } = createGossip(base, {
@@ -142,34 +152,15 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
       runningMode?.onEvent?.(event, now);
     },
   });
-  onStop(() => kubernetes?.stop());
+  stack.defer(() => kubernetes?.stop());
 
+  // The features of telemetry and of the plug-in.
   const { registry } = endpoint.metrics;
-  runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, onStop);
-  const { findings, monitorHandlers, checks } = runningMode;
+  runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, stack);
+  const { findings, checks } = runningMode;
 
-  const api = await withListenErrors('STARLING_API_LISTEN', settings.api.listen, () =>
-    platform.startApi({
-      view,
-      findings,
-      handlers: features.handlers,
-      monitorHandlers,
-      dismiss: (nodes, areRunning) => member.submit({ type: 'members-dismissed', nodes, areRunning, isUrgent: true }),
-      unsavedAmong: (names) => unsaved.among(names),
-      onViewed: (node) => member.submit({ type: 'node-watched', node }),
-      onRead: () => member.submit({ type: 'network-watched' }),
-      showsConnectionsToMembers: settings.api.connectionsForMembers,
-      allowsActionsOfMembers: settings.api.actionsForMembers,
-      revoked: member.revoked,
-      listen: settings.api.listen,
-      tls: () => (settings.api.plaintext ? null : certificates.current()),
-      cluster: settings.cluster,
-      version,
-      clock,
-      log,
-    }),
-  );
-  onStop(() => api.close());
+  const api = await openApi(base, { member, view, certificates, handlers: features.handlers, unsaved }, runningMode);
+  stack.defer(() => api.close());
   endpoint.serve({
     view,
     findings,
@@ -180,10 +171,9 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
     checks: () => checks?.() ?? [],
   });
 
-  // The member starts last and stops first, so that nothing delays its leave messages.
   await member.start(() => api.reload());
-  onStop(() => member.stop());
-  onStop(platform.watchRetirementRequest(base, () => member.submit({ type: 'retirement-planned' })));
+  stack.defer(() => member.stop());
+  stack.defer(platform.watchRetirementRequest(base, () => member.submit({ type: 'retirement-planned' })));
   log.info(
     {
       node: identity.nodeId,

@@ -34,6 +34,7 @@ import {
   type KubernetesSettings,
   readKubernetes,
 } from './kubernetes-settings.ts';
+import { plugIn } from './plug-ins.ts';
 
 /** URLs without a user or password, because errors name them. */
 function readExporterUrls(text: string): Result<readonly string[]> {
@@ -260,8 +261,7 @@ export function readSettingsWith(
   args: readonly string[],
 ): Settings {
   const settingDefinitions = { ...ownSettings, ...featureSettings };
-  // The chart of 0.9.0 passes this setting under another name.
-  const variables = { STARLING_HELM_RELEASE: environment['HELM_RELEASE_OF_STARLING'], ...environment };
+  const variables = { ...aliasedVariables(environment), ...environment };
   const { values, errors } = readTable(settingDefinitions, variables, args, ignoredVariables);
   if (values.apiPlaintext === true && values.apiListen !== null && !isLoopbackName(values.apiListen.host))
     errors.push(
@@ -298,6 +298,12 @@ export function readSettingsWith(
     log: { level: valid.logLevel, format: valid.logFormat },
     warnings,
   });
+}
+
+/** Returns the plug-in's settings that the environment has under a second name. */
+function aliasedVariables(environment: Environment): Environment {
+  const given = Object.entries(plugIn?.manifest.settingAliases ?? {}).filter(([, alias]) => alias in environment);
+  return Object.fromEntries(given.map(([name, alias]) => [variableOf(name), environment[alias]]));
 }
 
 function checkExporters({ scrape, scrapeSelect, scrapeRemote }: Values, errors: string[]): void {

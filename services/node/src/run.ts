@@ -4,7 +4,8 @@ import { exitCodes, StartError } from '@starling/network';
 import { createLog, ignoreSignals, LogOutput, settingsHelp, skippedSignals, V8Tuning } from '@starling/runtime';
 import closeWithGrace from 'close-with-grace';
 import { composeNode } from './compose.ts';
-import { asksForTelemetryOnly, withoutSecrets } from './own-settings.ts';
+import { loadFullNode } from './modes.ts';
+import { asksForTelemetryOnly, ownSettings, readSettingsWith, withoutSecrets } from './own-settings.ts';
 import { readTelemetryOnlySettings } from './telemetry-only.ts';
 
 /**
@@ -22,13 +23,14 @@ const output = new LogOutput(process.stdout);
 
 async function main(): Promise<void> {
   const args = process.argv.slice(2);
-  // The monitor loads before V8's flags change, because V8 rejects the code cache of other flags.
-  const needsMonitor = args.includes('--help') || !asksForTelemetryOnly(process.env, args);
-  const monitor = needsMonitor ? await import('./monitor/monitor.ts') : null;
-  const help = monitor && settingsHelp(monitor.settingDefinitions, args);
+  // The plug-in loads before V8's flags change, because V8 rejects the code cache of other flags.
+  const full = args.includes('--help') || !asksForTelemetryOnly(process.env, args) ? await loadFullNode() : null;
+  const help = full && settingsHelp({ ...ownSettings, ...full.featureSettings }, args);
   if (help !== null) return void process.stdout.write(help);
   const v8Tuning = new V8Tuning();
-  const settings = (monitor?.readSettings ?? readTelemetryOnlySettings)(process.env, args);
+  const settings = full
+    ? readSettingsWith(full.featureSettings, process.env, args)
+    : readTelemetryOnlySettings(process.env, args);
   const log = createLog(settings.log, output);
   log.info(withoutSecrets(settings), 'Settings');
   for (const warning of settings.warnings) log.warn(warning);

@@ -1,51 +1,50 @@
 /**
  * The mode of a node with `STARLING_TELEMETRY_ONLY=true`. Such a node measures its machine, gossips and serves its view, but
- * has no findings. It does not open the monitor's files, so they are unchanged when the monitor is switched on again.
+ * has no findings. It does not open the plug-in's files, so they are unchanged when the plug-in is switched on again.
  */
 import type { Now } from '@starling/gossip';
 import { type SettingDefinition, variableOf } from '@starling/runtime';
 import { settingsOfList } from '@starling/telemetry/feature/feature-list';
+import type { NodeMode, PlugIn, PlugInHandlers } from '@starling/telemetry/feature/plug-in';
 import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
-import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { MonitorHandlers } from './api/api-types.ts';
-import { monitorKindNumbers } from './monitor-kind-numbers.ts';
-import { monitorSettingNames } from './monitor-setting-names.ts';
+import { telemetryMode } from './modes.ts';
 import { type Environment, readSettingsWith, type Settings } from './own-settings.ts';
-import { featureResources } from './wiring/features.ts';
-import type { NodeMode } from './wiring/mode.ts';
+import { plugIn } from './plug-ins.ts';
+
+const { kindNumbers = {}, settingNames = {} } = plugIn?.manifest ?? {};
+const { kinds, start } = telemetryMode(telemetryFeatures);
 
 export const telemetryOnlyMode: NodeMode = {
-  kinds: [...telemetryKinds, ...Object.entries(monitorKindNumbers).map(([name, number]) => ({ name, number }))],
-  start: async (base, features, dependencies, onStop) => {
-    onStop(() => features.stop());
-    const resources = featureResources(base, dependencies, telemetryKinds);
-    await features.start(telemetryFeatures, base, { ...resources, view: dependencies.view, evaluator: null });
-    const none = [] as const;
-    return {
-      findings: { recent: () => none, lastKnown: () => none },
-      monitorHandlers: (view) => handlersOnDemand(view, base.clock),
-    };
-  },
+  kinds: [...kinds, ...Object.entries(kindNumbers).map(([name, number]) => ({ name, number }))],
+  start: async (base, ...parts) => ({
+    ...(await start(base, ...parts)),
+    plugInHandlers: plugIn && handlersOnDemand(plugIn, base.clock),
+  }),
 };
 
-/** These routes show the incidents and records of full nodes, so their first request loads a part of the monitor. */
-function handlersOnDemand(view: NetworkReader, clock: { now(): Now }): MonitorHandlers {
-  const load = async (): Promise<MonitorHandlers> =>
-    (await import('./monitor/common-handlers.ts')).commonHandlers(view, () => [], clock);
-  return {
-    nodesAt: async (at) => (await load()).nodesAt(at),
-    listEvents: async (request) => (await load()).listEvents(request),
-    getDecodedRecord: async (request) => (await load()).getDecodedRecord(request),
+/** These routes show the incidents and records of full nodes, so their first request loads a part of the plug-in. */
+function handlersOnDemand({ loadHandlers }: PlugIn, clock: { now(): Now }): (view: NetworkReader) => PlugInHandlers {
+  return (view) => {
+    const load = async (): Promise<PlugInHandlers> => (await loadHandlers()).commonHandlers(view, () => [], clock);
+    return {
+      nodesAt: async (at) => (await load()).nodesAt(at),
+      listEvents: async (request) => (await load()).listEvents(request),
+      getDecodedRecord: async (request) => (await load()).getDecodedRecord(request),
+    };
   };
 }
 
-/** Accepts the monitor's settings with any value, and names them in one warning. @throws StartError */
-export function readTelemetryOnlySettings(environment: Environment, args: readonly string[]): Settings {
-  const unused = Object.fromEntries(monitorSettingNames.map((name) => [name, unusedSetting(name)]));
+/** Accepts the settings of a full node with any value, and names them in one warning. @throws StartError */
+export function readTelemetryOnlySettings(
+  environment: Environment,
+  args: readonly string[],
+  unusedNames: readonly string[] = Object.values(settingNames),
+): Settings {
+  const unused = Object.fromEntries(unusedNames.map((name) => [name, unusedSetting(name)]));
   const settings = readSettingsWith({ ...settingsOfList(telemetryFeatures), ...unused }, environment, args);
-  const given = monitorSettingNames.filter((name) => settings.features[name] !== null);
-  // Only the monitor asks the container engine.
+  const given = unusedNames.filter((name) => settings.features[name] !== null);
+  // Only a plug-in asks the container engine.
   if (settings.telemetry.docker !== null) given.push('DOCKER');
   const warning = `These settings have no effect, because STARLING_TELEMETRY_ONLY is true: ${given.map(variableOf).join(', ')}`;
   return {

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { monitorSettingNames } from '../../../services/node/src/monitor-setting-names.ts';
-import { readSettings } from '../../../services/node/src/monitor/settings.ts';
+import { settingNames } from '../../../services/monitor/src/manifest.ts';
+import { readSettings } from '../../support/node-settings.ts';
 import {
   chart,
   environmentOf,
@@ -184,7 +184,7 @@ describe.skipIf(helmSkipReason !== '')(`node.telemetryOnly${helmSkipReason}`, ()
       'node.consumers=false',
     );
     const environment = environmentOf(nodesIn(objects(values)));
-    expect(monitorSettingNames.filter((name) => `STARLING_${name}` in environment)).toEqual([]);
+    expect(Object.values(settingNames).filter((name) => `STARLING_${name}` in environment)).toEqual([]);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.ts';
 import { readRules } from '../../../services/monitor/src/core/rules/rules-file.ts';
-import { readSettings } from '../../../services/node/src/monitor/settings.ts';
+import { readSettings } from '../../support/node-settings.ts';
 import { readGatewaySettings } from '../../../services/gateway/src/settings.ts';
 import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.ts';
 import {

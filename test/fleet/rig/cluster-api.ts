@@ -9,7 +9,7 @@ import { ControllerCounts } from './controller-counts.ts';
 import { backendAddress, controllerAddress } from './ingress.ts';
 import type { Machine } from './machine.ts';
 import { epochMs, toMs, type VirtualProcess } from './time.ts';
-import type { MonitorBase } from '../../../services/node/src/monitor/features.ts';
+import type { MonitorBase } from './node.ts';
 
 type DnsResult = Awaited<ReturnType<Probes['queryDns']>>;
 

@@ -21,7 +21,7 @@ import { Receivers, type WebhookBody } from './receivers.ts';
 import { type Duration, epochMs, type Task, Timeline, toMs } from './time.ts';
 import { Traffic } from './traffic.ts';
 import { gossipPort } from './transport.ts';
-import type { MonitorBase } from '../../../services/node/src/monitor/features.ts';
+import type { MonitorBase } from './node.ts';
 
 export interface FleetSpec {
   readonly machines: readonly MachineSpec[];

@@ -14,8 +14,8 @@ import { jsonPieces } from '../../../services/node/src/api/json-body.ts';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
 import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.ts';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.ts';
-import { monitorMode } from '../../../services/node/src/monitor/monitor.ts';
-import { readSettings } from '../../../services/node/src/monitor/settings.ts';
+import { monitorMode } from '../../../services/monitor/src/node/monitor.ts';
+import { readSettings } from '../../support/node-settings.ts';
 import { telemetryOnlyMode } from '../../../services/node/src/telemetry-only.ts';
 import type { Platform } from '../../../services/node/src/wiring/platform.ts';
 import {
@@ -33,8 +33,9 @@ import { Service } from './service.ts';
 import { type Duration, epochMs, toMs, type VirtualProcess } from './time.ts';
 import { FleetTransport, gossipPort } from './transport.ts';
 import type { ApiOptions } from '../../../services/node/src/api/api-types.ts';
-import type { MonitorBase } from '../../../services/node/src/monitor/features.ts';
-import type { IncidentsReader } from '../../../services/node/src/monitor/incident-handlers.ts';
+import type { NodeBase } from '../../../services/node/src/wiring/base.ts';
+import type { MonitorResources } from '../../../services/monitor/src/node/features.ts';
+import type { IncidentsReader } from '../../../services/monitor/src/node/incident-handlers.ts';
 
 /** STARLING_TEST_WITHOUT switches one exception of the logic of causes off, to show that its story then fails. */
 const omittedException = process.env['STARLING_TEST_WITHOUT'];
@@ -44,6 +45,9 @@ export const textFileFolder = '/var/lib/starling/metrics';
 /** A stored file with this content is set aside. Any other unreadable file fails the test. */
 export const damagedContent = '{"cut": ';
 const uid = 999;
+
+/** All that a node and its monitor use of the outside world. */
+export type MonitorBase = NodeBase & MonitorResources;
 
 /** Only a full node has `findings.incidents`. */
 type NodeApi = ApiOptions & { readonly findings: IncidentsReader };

@@ -13,7 +13,7 @@ import { WebSocket } from 'ws';
 import { composeNode } from '../../../services/node/src/compose.ts';
 import { StartError } from '../../../services/network/src/errors.ts';
 import { openIdentity } from '../../../services/network/src/identity/identity.ts';
-import { readSettings } from '../../../services/node/src/monitor/settings.ts';
+import { readSettings } from '../../support/node-settings.ts';
 import { createTestAuthority, type LeafOptions, serverAuth } from '../../support/authority.ts';
 import { eventually } from '../../support/eventually.ts';
 import { apartFromMachine } from '../../support/probes-off.mjs';

@@ -14,7 +14,7 @@ import { MadeUpNetwork, type MadeUpNetworkOptions } from './made-up-network.ts';
 import type { MadeUpView } from './made-up-view.ts';
 import { featuresOf } from './stand-in-features.ts';
 import type { Api } from '../../../services/node/src/api/api-types.ts';
-import { monitorHandlers } from '../../../services/node/src/monitor/handlers.ts';
+import { monitorHandlers } from '../../../services/monitor/src/node/handlers.ts';
 
 const cluster = 'acme-prod';
 const host = '127.0.0.1';
@@ -66,7 +66,7 @@ export async function startStandIn({
       unsavedAmong: () => Promise.resolve([]),
       onViewed: () => undefined,
       findings,
-      monitorHandlers: monitorHandlers(findings, clock, handlers),
+      plugInHandlers: monitorHandlers(findings, clock, handlers),
       handlers: { ...handlers, getPolicy: () => describePolicy(view, policyFile, installation) },
     });
     apis.push(api);

@@ -7,6 +7,7 @@
 import type { Result } from '@starling/gossip/format';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { settingNames } from '../manifest.ts';
 import type { Feature } from '../core/feature/feature.ts';
 
 interface ChartGap {
@@ -17,7 +18,7 @@ interface ChartGap {
 const settings = {
   chartGaps: {
     ...setting(
-      'CHART_GAPS',
+      settingNames.chartGaps,
       '',
       readChartGaps,
       'What the values of the Helm chart leave unwatched, as `subject: value; ...`, for `starling doctor`. The chart sets it.',

@@ -1,10 +1,11 @@
 /** The settings that decide what the monitor watches on its machine. Several features read each setting. */
 import { readBoolean, readDuration, setting } from '@starling/runtime';
 import type { Files } from '@starling/telemetry/machine/files';
+import { settingNames } from '../manifest.ts';
 
 export const expectationSettings = {
   expectations: setting(
-    'EXPECTATIONS',
+    settingNames.expectations,
     'true',
     readBoolean,
     'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/detect/ports.md). Every member can read the ports and mount points.',
@@ -13,7 +14,7 @@ export const expectationSettings = {
 
 export const graceSettings = {
   shutdownGraceMs: setting(
-    'SHUTDOWN_GRACE',
+    settingNames.shutdownGrace,
     '5m',
     readDuration(1_000, 7 * 86_400_000),
     'How long another node or a service may stay away after a requested stop, as for a reboot, before this node reports it.',

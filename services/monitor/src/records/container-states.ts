@@ -2,6 +2,7 @@
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../manifest.ts';
 
 /** The index of a value is its number on the wire. `none` means that containers run, and that the node may not ask. */
 const accesses = ['unneeded', 'none', 'failing', 'granted'] as const;
@@ -42,7 +43,7 @@ const maxContainerFaults = 32;
 
 export const containerStatesKind: RecordKind<ContainerStates> = {
   name: 'container-states',
-  number: 120,
+  number: kindNumbers['container-states'],
   priority: 'essential',
   shrinks: { ...firstItemsOf<ContainerStates>('some faults of containers', 'faults', 'absences'), hidesFaults: true },
   isEmpty: ({ access, faults, absences }) => access === 'unneeded' && faults.length + absences.length === 0,

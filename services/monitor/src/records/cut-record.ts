@@ -1,6 +1,7 @@
 /** The record in which a node says what only the nodes on its side of a cut can know (PROTOCOL 4.10). */
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../manifest.ts';
 
 /**
  * Whether a node that has lost other nodes still reaches a receiver. Only a sender of notifications can test its line.
@@ -51,7 +52,7 @@ const faultField = field.object<UnheardFault>({
 
 export const cutKind: RecordKind<CutReport> = {
   name: 'cut',
-  number: 138,
+  number: kindNumbers.cut,
   priority: 'normal',
   shrinks: {
     what: 'some faults that ended behind a cut',

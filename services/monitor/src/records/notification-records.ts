@@ -5,6 +5,7 @@
 import { compareBytes, encodeUtf8, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../manifest.ts';
 
 export interface Notified {
   /** An 8-byte hash of the problem's id, which includes the id of the affected node. */
@@ -45,7 +46,7 @@ export function decodeNotifications(payload: Uint8Array): readonly Notified[] | 
 
 export const notificationsKind: RecordKind<readonly Notified[]> = {
   name: 'notifications',
-  number: 8,
+  number: kindNumbers.notifications,
   role: 'report',
   priority: 'essential',
   summary: 'The notifications that were sent, so that several senders send each only once.',
@@ -84,7 +85,7 @@ const causesField = field.mapped<readonly string[], readonly string[]>(
 
 export const senderKind: RecordKind<SenderState> = {
   name: 'sender',
-  number: 22,
+  number: kindNumbers.sender,
   priority: 'essential',
   summary: 'What a sender of notifications is sending, and whether its heartbeat works.',
   examples: [
@@ -104,7 +105,7 @@ export const receiverNamePattern = /^[a-z][a-z0-9_-]{0,23}$/;
  */
 export const receiversKind: RecordKind<readonly string[]> = {
   name: 'receivers',
-  number: 24,
+  number: kindNumbers.receivers,
   priority: 'essential',
   summary: 'The names of the receivers of a sender of notifications.',
   examples: [[], ['chat', 'pager']],

@@ -4,6 +4,7 @@
  */
 import { type CheckInfo, formatCount, formatMs, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { kindNumbers } from '../manifest.ts';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { FinderView } from './finder-view.ts';
@@ -160,7 +161,7 @@ const countersField = field.extendedList<CountedRequests, AddedField>(
 
 export const requestCountsKind: RecordKind<RequestCounts> = {
   name: 'request-counts',
-  number: 61,
+  number: kindNumbers['request-counts'],
   priority: 'essential',
   shrinks: firstItemsOf('the requests of some sites', 'counters'),
   isEmpty: ({ counters }) => counters.length === 0,

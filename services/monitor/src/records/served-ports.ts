@@ -6,6 +6,7 @@ import type { NodeId } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import { firstItemsOf, isEmptyList } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../manifest.ts';
 
 /**
  * - `open`, `closed`: the port listens, or has stopped listening.
@@ -86,7 +87,7 @@ export const portField = field.integer(65_535);
 
 export const servedPortsKind: RecordKind<ServedPorts> = {
   name: 'served-ports',
-  number: 43,
+  number: kindNumbers['served-ports'],
   priority: 'essential',
   shrinks: firstItemsOf<ServedPorts>(
     'some ports and their clients',

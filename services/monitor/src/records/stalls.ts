@@ -11,6 +11,7 @@
  */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { kindNumbers } from '../manifest.ts';
 import type { FinderView, NetworkSnapshot } from './finder-view.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
@@ -51,7 +52,7 @@ const stallField = field.object<Stall>({ atMs: field.time, durationMs: field.int
 
 export const stallsKind: RecordKind<readonly Stall[]> = {
   name: 'stalls',
-  number: 83,
+  number: kindNumbers.stalls,
   priority: 'essential',
   summary: 'When the process of the node last stalled for seconds, and for how long.',
   examples: [[], [{ atMs: 1_800_000_000_000, durationMs: 4_200 }]],
@@ -79,7 +80,7 @@ const listeningField = field.object<ListeningPeer>({ node: field.text(64), atMs:
 
 export const listeningPeersKind: RecordKind<readonly ListeningPeer[]> = {
   name: 'listening-peers',
-  number: 88,
+  number: kindNumbers['listening-peers'],
   priority: 'essential',
   summary: 'The peers that have stopped answering, although their port still accepted a connection.',
   examples: [[], [{ node: 'ab'.repeat(32), atMs: 1_800_000_000_000 }]],

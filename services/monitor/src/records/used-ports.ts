@@ -1,6 +1,7 @@
 /** The record in which a machine lists the ports that it uses, by node and never by address (PROTOCOL 4.24). */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../manifest.ts';
 import { type NodeTag, portField, tagField } from './served-ports.ts';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
@@ -94,7 +95,7 @@ const working = {
 
 export const dependenciesKind: RecordKind<Dependencies> = {
   name: 'dependencies',
-  number: 42,
+  number: kindNumbers.dependencies,
   priority: 'essential',
   shrinks: firstItemsOf<Dependencies>('further dependencies', 'uses', 'hints'),
   isEmpty: ({ uses, hints }) => uses.length + hints.length === 0,

@@ -14,7 +14,7 @@ import { isExpiredOwner, mayBeExpiredOwner } from './expired-owner.ts';
 import { historyHandlers } from './history-handlers.ts';
 import { nodeHandlers } from './node-handlers.ts';
 import { addOpenApiRoute } from './openapi-route.ts';
-import { addRoutes, type Audience } from './routes.ts';
+import { addRoutes, type Audience, rejectUnserved } from './routes.ts';
 import { secureContext } from './secure-context.ts';
 import { Streams } from './streams.ts';
 import { Writes } from './writes.ts';
@@ -143,10 +143,10 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
 /** Returns the handlers of all routes: the node's own routes, and the routes of the monitor and of the features. */
 export function routeHandlers(options: ApiOptions): Audience['handlers'] {
   const { view, clock } = options;
-  const { nodesAt, ...monitorHandlers } = options.monitorHandlers(view);
+  const { nodesAt = rejectUnserved, ...plugInHandlers } = options.plugInHandlers?.(view) ?? {};
   return {
     ...(view.asOf().isTelemetryOnly === true && telemetryOnlyRefusals(view)),
-    ...monitorHandlers,
+    ...plugInHandlers,
     ...nodeHandlers(options, nodesAt),
     ...historyHandlers(view, clock),
     ...options.handlers,

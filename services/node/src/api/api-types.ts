@@ -1,21 +1,12 @@
-import type { NodesResponse, RouteHandlers } from '@starling/contract';
+import type { RouteHandlers } from '@starling/contract';
 import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { RunningMode } from '@starling/telemetry/feature/plug-in';
 import type { NodeHandlerOptions } from './node-handlers.ts';
 
-/** The handlers that need code of the monitor. Every node has the three that are named here. */
-export type MonitorHandlers = Partial<RouteHandlers> &
-  Pick<RouteHandlers, 'listEvents' | 'getDecodedRecord'> & {
-    /** Answers `/v1/nodes?at=`. */
-    readonly nodesAt: (at: string) => Promise<NodesResponse>;
-  };
-
-export interface ApiOptions extends NodeHandlerOptions {
+export interface ApiOptions extends NodeHandlerOptions, Pick<RunningMode, 'plugInHandlers'> {
   /** The routes that features serve. */
   readonly handlers: Partial<RouteHandlers>;
-  /** Returns the handlers for a group of clients, who may see only this view. */
-  readonly monitorHandlers: (view: NetworkReader) => MonitorHandlers;
   /** Waits for the writes of these files of the data directory, and resolves to the files that are not saved. */
   readonly unsavedAmong: (names: readonly string[]) => Promise<string[]>;
   /** Called for each request except health checks, and regularly while a stream is open. */

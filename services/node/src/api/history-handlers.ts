@@ -4,7 +4,6 @@ import {
   type HistorySeries,
   isProgram,
   mainMetrics,
-  type MetricInfo,
   ProblemError,
   type RouteHandlers,
   selectMetrics,
@@ -12,7 +11,7 @@ import {
 import { limits, type Now } from '@starling/gossip';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { LazyBody } from './json-body.ts';
-import { findId } from './route-parts.ts';
+import { findId, historyDefinitionsOf } from '@starling/telemetry/view/route-parts';
 import { readRange } from './time-query.ts';
 
 /** The fast and the slow metrics. */
@@ -84,22 +83,4 @@ async function historyOf(
     series: series(),
     metrics: () => historyDefinitionsOf(view, ids),
   };
-}
-
-/** The definitions of these metrics in history responses: a counter becomes a gauge of its rate per second. */
-export function historyDefinitionsOf(view: NetworkReader, ids: ReadonlySet<string>): Record<string, MetricInfo> {
-  const known = Object.entries(view.metrics()).filter(([id]) => ids.has(id));
-  return Object.fromEntries(
-    [...[...ids].flatMap(definitionOfCheck), ...known].map(([id, metric]) => [
-      id,
-      metric.type === 'gauge' ? metric : { ...metric, type: 'gauge', unit: `${metric.unit}/s` },
-    ]),
-  );
-}
-
-/** The results of checks are only in the long history, so no descriptor defines them. Returns nothing for another metric. */
-function definitionOfCheck(id: string): [string, MetricInfo][] {
-  const [, name, check] = /^(starling\.check\.(?:up|duration))\{check="([^"\\]*)"\}$/.exec(id) ?? [];
-  if (name === undefined || check === undefined) return [];
-  return [[id, { name, attributes: { check }, unit: name.endsWith('.up') ? '1' : 's', type: 'gauge', slow: true }]];
 }

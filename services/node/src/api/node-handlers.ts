@@ -3,7 +3,7 @@ import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type Rou
 import type { NodeId, Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { LazyBody } from './json-body.ts';
-import { findId, throwUnknownNode } from './route-parts.ts';
+import { findId, throwUnknownNode } from '@starling/telemetry/view/route-parts';
 
 export interface NodeHandlerOptions {
   readonly view: NetworkReader;

@@ -80,7 +80,7 @@ function addRoute(app: FastifyInstance, operationId: string, route: ApiRoute, ha
   });
 }
 
-function rejectUnserved(): never {
+export function rejectUnserved(): never {
   throw new ProblemError('unknown-path', 'This node does not run the feature that serves this path.');
 }
 

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.ts';
 import { replicaLabel } from '@starling/gossip';
 import type { Settings } from '../own-settings.ts';
+import { watchErrorLogger } from '@starling/telemetry/kubernetes/watch-errors';
 import type { NetworkState } from '@starling/telemetry/view/network-state';
 import type { NodeBase } from './base.ts';
 
@@ -44,13 +45,6 @@ export async function readNodeLabels(base: NodeBase): Promise<() => Settings['la
 function runsAsReplica({ settings, machine: { host, root } }: NodeBase): boolean {
   const standsForMachine = root !== '' || settings.name === (settings.machine ?? settings.labels['machine']);
   return settings.features['isEphemeral'] === true && host.system.container === 'pod' && !standsForMachine;
-}
-
-export function watchErrorLogger(log: NodeBase['log']): (resource: string, error: string | null) => void {
-  return (resource, error) =>
-    error === null
-      ? log.info({ resource }, 'The Kubernetes API can be watched again')
-      : log.warn({ resource }, `The Kubernetes API cannot be watched; the node runs without it: ${error}`);
 }
 
 export function startKubernetes(

@@ -2,6 +2,7 @@
 import type { Finding } from '@starling/contract';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../../manifest.ts';
 
 /** The last message that one receiver was meant to get about one problem. */
 export interface Receipt {
@@ -123,7 +124,7 @@ function newestWithin<Item>(list: Field<readonly Item[]>, maxBytes: number): Fie
 
 export const receiptsKind: RecordKind<ReceiptsRecord> = {
   name: 'receipts',
-  number: 141,
+  number: kindNumbers.receipts,
   priority: 'essential',
   isPublishedAtStart: true,
   shrinks: {

@@ -1,6 +1,7 @@
 /** The record in which a node says which senders of notifications the network has lost. It holds names, and no address. */
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../../manifest.ts';
 
 export interface Loss {
   readonly name: string;
@@ -26,7 +27,7 @@ const losses = (maxNameBytes: number) =>
 
 export const lostSendersKind: RecordKind<Losses> = {
   name: 'lost-senders',
-  number: 137,
+  number: kindNumbers['lost-senders'],
   priority: 'essential',
   isEmpty: ({ senders, receivers }) => senders.length + receivers.length === 0,
   summary: 'The senders of notifications that the network has lost, and the receivers that only they had.',

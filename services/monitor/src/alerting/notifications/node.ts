@@ -14,6 +14,7 @@ import { isHeartbeatSink } from '@starling/contract';
 import { limits } from '@starling/gossip';
 import { readPath, setting, type Task, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/http';
+import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, Provider, RunningFeature } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Finder } from '../../core/findings/finder.ts';
@@ -45,7 +46,7 @@ const settings = {
   ...probeSettings,
   notify: {
     ...setting(
-      'NOTIFY',
+      settingNames.notify,
       '',
       readSinks,
       'Addresses to which this node sends notifications, separated by commas: `smtp://...` or `smtps://...` for mail, `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `telegram:`, `ntfy:`, `gotify:`, `pushover:`, `pagerduty:` or `alertmanager:`. `NAME=` before an address names the receiver for the routes of the policy.',
@@ -53,20 +54,20 @@ const settings = {
     hasLines: true,
   },
   notifyHeadersFile: setting(
-    'NOTIFY_HEADERS_FILE',
+    settingNames.notifyHeadersFile,
     null,
     path,
     'File with headers for these addresses, one a line: `<host or type> <header>: <value>`. Changes take effect without a restart.',
   ),
   notifyCaFile: setting(
-    'NOTIFY_CA_FILE',
+    settingNames.notifyCaFile,
     null,
     path,
     'File with authorities (PEM) that sign the certificates of these addresses, besides those of the system.',
   ),
   notifyHeartbeat: {
     ...setting(
-      'NOTIFY_HEARTBEAT',
+      settingNames.notifyHeartbeat,
       null,
       readHeartbeatAddress,
       'Address that one of the nodes with this setting requests each minute, so that an outside service notices when all are gone.',

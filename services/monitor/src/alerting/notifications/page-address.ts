@@ -6,6 +6,7 @@ import { type PageResponse, ProblemError } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { operatorKeySettings } from '@starling/network/replicated';
 import { readPageUrl, setting, type ValidSettingValues } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { replicateOperatorEntry } from '@starling/telemetry/replicated/operator-entry';
@@ -14,7 +15,7 @@ import { type PageAddress, pageAddressCodec, pageEntryKey, pageKind } from './pa
 export const pageSettings = {
   ...operatorKeySettings,
   notifyPageUrl: setting(
-    'NOTIFY_PAGE_URL',
+    settingNames.notifyPageUrl,
     null,
     readPageUrl,
     'Address of the web UI, for the links in a notification. `starling page` replaces an address that an invitation has set.',

@@ -2,6 +2,7 @@
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
 import { firstItems } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 export interface PageAddress {
   /** The address for the links in messages, as in `STARLING_NOTIFY_PAGE_URL`. */
@@ -16,7 +17,7 @@ export const pageEntryKey = 'page';
 /** A node whose records are full does not repeat the address, and another node then does. */
 export const pageKind: ReplicatedKind = replicatedKind({
   name: 'page',
-  number: 87,
+  number: kindNumbers.page,
   priority: 'normal',
   shrinks: firstItems('the address of the web UI'),
   summary: 'The address of the web UI that an operator has signed. A few nodes repeat it.',

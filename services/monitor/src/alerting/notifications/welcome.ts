@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { describeGapCount, listOf } from '@starling/contract';
 import { readText, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { completeFinding } from '../../core/findings/finder.ts';
 import { entrancesKind } from '../../records/entrances/record.ts';
@@ -18,7 +19,7 @@ import type { ReceiverTransport } from '../../core/feature/receiver-transport.ts
 export const welcomeSettings = {
   notifyWelcome: {
     ...setting(
-      'NOTIFY_WELCOME',
+      settingNames.notifyWelcome,
       null,
       readText(/^.{1,120}$/, 'one line of at most 120 characters'),
       'Sends each new receiver one message that says what this node watches, and that ends with this text.',

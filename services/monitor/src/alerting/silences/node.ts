@@ -19,6 +19,7 @@ import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse }
 import type { EntryDraft } from '@starling/gossip/format';
 import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import { findingKinds } from '../../core/findings/finding-kinds.ts';
 import { rulesKind } from '../../core/rules/rules-record.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
@@ -39,7 +40,7 @@ import { checkRuleName } from './rule-names.ts';
 
 const settings = {
   announcesSilences: setting(
-    'ANNOUNCE_SILENCES',
+    settingNames.announceSilences,
     'true',
     readBoolean,
     'Sends one message when silences begin to cover all machines or namespaces, and when the policy gets a new mute.',

@@ -10,6 +10,7 @@ import {
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { replicatedKind } from '@starling/telemetry/replicated/entries';
 import { firstItems } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 export const maxSilenceMs = 7 * 86_400_000;
 
@@ -17,7 +18,7 @@ const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as 
 
 export const silencesKind = replicatedKind({
   name: 'silences',
-  number: 23,
+  number: kindNumbers.silences,
   priority: 'essential',
   shrinks: firstItems('some silences'),
   summary: 'Silences, which mute notifications. Any node may repeat those of others.',

@@ -1,17 +1,18 @@
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 
 /** The settings that decide which checks a node runs. Other nodes learn their values, and so know who probes. */
 export const checkSettings = {
   ...probeSettings,
   checks: setting(
-    'CHECKS',
+    settingNames.checks,
     'true',
     readBoolean,
     'Lets this node probe the checks of the policy (docs/detect/services.md). With `false`, the node sends no such request, and other nodes take over.',
   ),
   publicSites: setting(
-    'PUBLIC_SITES',
+    settingNames.publicSites,
     'false',
     readBoolean,
     'Lets this node request the public names of up to 50 sites of Kubernetes clusters once a minute (docs/operate/outside.md). Any user who can edit an Ingress controls these names.',

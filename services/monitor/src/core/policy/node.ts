@@ -17,6 +17,7 @@ import { type PolicyResponse, ProblemError } from '@starling/contract';
 import { type NodeId, type ReplicatedEntry, runsMonitor } from '@starling/gossip/format';
 import { type EntryRejection, operatorKeySettings, type Replica } from '@starling/network/replicated';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import { hasCrossed } from './ancestry.ts';
 import { checkSettings, requestsPublicSites } from './check-settings.ts';
 import type { FeatureContext, Provider } from '../feature/feature.ts';
@@ -40,25 +41,25 @@ const settings = {
   ...operatorKeySettings,
   ...checkSettings,
   installation: setting(
-    'INSTALLATION',
+    settingNames.installation,
     'host',
     readOneOf('host', 'compose', 'demo'),
     'The kind of installation whose commands the web UI shows. compose.yaml and the demo set it, and a pod needs no value.',
   ),
   helmRelease: setting(
-    'HELM_RELEASE',
+    settingNames.helmRelease,
     null,
     readText(/^[\w-]+\/[\w.-]+$/, 'NAMESPACE/NAME'),
     'The Helm release that printed commands upgrade, as `NAMESPACE/NAME`. The chart sets it.',
   ),
   policy: setting(
-    'POLICY',
+    settingNames.policy,
     null,
     readPath,
     'JSON or YAML file with rules and checks (docs/alert/policy.md). Give all nodes the same file. A file with content replaces the policy of `starling apply`. Changes take effect without a restart.',
   ),
   firstPolicy: setting(
-    'FIRST_POLICY',
+    settingNames.firstPolicy,
     null,
     readText(/^[\w-]+$/, 'a signed policy'),
     'A signed policy that counts until `starling apply` replaces it. `starling init --kubernetes` moves the policy of a chart here.',

@@ -3,6 +3,7 @@ import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { field } from '@starling/telemetry/records/fields';
 import { replicatedKind } from '@starling/telemetry/replicated/entries';
+import { kindNumbers } from '../../manifest.ts';
 
 export const policyEntryKey = 'policy';
 /** Maximum size of a compressed policy. With its signature and in base64url, the policy must fit in a URL of 8 kB. */
@@ -10,7 +11,7 @@ export const maxPackedPolicyBytes = 5_400;
 
 export const policyKind = replicatedKind({
   name: 'policy',
-  number: 48,
+  number: kindNumbers.policy,
   priority: 'essential',
   summary: 'The policy that an operator has signed: rules and checks for all nodes. A few nodes repeat it.',
   maxLifetimeMs: null,
@@ -73,7 +74,7 @@ const publicSitesFlag = 4;
 
 export const policyStatusKind: RecordKind<PolicyStatus> = {
   name: 'policy-status',
-  number: 49,
+  number: kindNumbers['policy-status'],
   priority: 'essential',
   summary: 'The versions of the policy that the node has received and applied, and what it cannot read.',
   maxBytes: 2 + 2 * (1 + maxVersionBytes) + 2 + maxErrorBytes + maxZoneRulesBytes + lossesField.maxBytes,

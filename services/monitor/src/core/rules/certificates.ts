@@ -13,6 +13,7 @@ import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
 import { type Authority, renewalLeadMsOf } from '@starling/runtime/certificates';
 import type { OwnNode, Reading } from '@starling/telemetry/feature/feature';
+import { settingNames } from '../../manifest.ts';
 import type { FileContent } from '../feature/watch-file.ts';
 import type { Explanation } from '@starling/telemetry/records/conditions';
 
@@ -38,7 +39,7 @@ const warnedShareOfLead = 13 / 14;
 
 export const renewalSettings = {
   renewedBy: setting(
-    'RENEWED_BY',
+    settingNames.renewedBy,
     null,
     readText(/^[\w.-]{1,40}$/, 'the name of a program'),
     'The program that renews the certificates of the nodes, such as `cert-manager`. Failed renewals are then one incident that names this program. The chart sets it.',

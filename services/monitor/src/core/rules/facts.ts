@@ -6,6 +6,7 @@ import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type Condition, maxConditions, type NamedFacts, publishedId } from '@starling/telemetry/records/conditions';
 import { firstItems } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {
   /** The facts for the statement. Stored bundles up to 0.5.0 lack these facts. */
@@ -21,7 +22,7 @@ const namedField = field.list(field.object({ name: field.text(32), value: field.
 
 export const conditionFactsKind: RecordKind<readonly ConditionFacts[]> = {
   name: 'condition-facts',
-  number: 106,
+  number: kindNumbers['condition-facts'],
   priority: 'essential',
   shrinks: firstItems('the details of some conditions'),
   summary:

@@ -15,6 +15,7 @@ import { isProgram, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, Provider } from '../feature/feature.ts';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../feature/needs.ts';
@@ -55,13 +56,13 @@ import { derived } from '@starling/telemetry/records/derived';
 const settings = {
   ...renewalSettings,
   rules: setting(
-    'RULES',
+    settingNames.rules,
     null,
     readPath,
     'JSON file that changes the rules by which this node checks its machine (docs/alert/rules.md). Changes take effect without a restart.',
   ),
   pageCertificate: setting(
-    'PAGE_CERTIFICATE',
+    settingNames.pageCertificate,
     null,
     readPath,
     'The file `tls.crt` of the gateway on this machine, so that the node warns before that certificate expires. `starling node --dir` sets it on a host that serves the web UI.',

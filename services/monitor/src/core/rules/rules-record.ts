@@ -4,6 +4,7 @@
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 export interface RuleSummary {
   readonly name: string;
@@ -55,7 +56,7 @@ function decode(payload: Uint8Array): RuleSummaries | null {
 
 export const rulesKind: RecordKind<RuleSummaries> = {
   name: 'rules',
-  number: 20,
+  number: kindNumbers.rules,
   layout: recordCodec.layout,
   priority: 'normal',
   shrinks: countingOmitted(firstItemsOf<RuleSummaries>('the summaries of some rules', 'rules')),

@@ -6,6 +6,7 @@ import { encodeUtf8 } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { publishedId } from '@starling/telemetry/records/conditions';
+import { kindNumbers } from '../../manifest.ts';
 
 const reasons = ['rule-changed', 'unmeasured', 'check-removed', 'unwatched', 'became-usual'] as const;
 
@@ -45,7 +46,7 @@ const withdrawalField = field.object<PublishedWithdrawal>({
 
 export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
   name: 'withdrawals',
-  number: 85,
+  number: kindNumbers.withdrawals,
   priority: 'essential',
   summary: 'The conditions that have recently ended without a good value: their rule changed, or their series is gone.',
   examples: [

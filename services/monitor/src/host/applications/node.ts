@@ -13,6 +13,7 @@
 import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import type { OwnPodWatch } from '../../platform/kubernetes/cluster.ts';
@@ -34,7 +35,7 @@ const settings = {
   ...probeSettings,
   ...workloadSettings,
   appMetrics: setting(
-    'APP_METRICS',
+    settingNames.appMetrics,
     'labelled',
     readOneOf('labelled', 'prometheus', 'off'),
     'Which containers and pods of this machine the node asks for their metrics, which every member can then chart. `labelled`: those with `starling.metrics`. `prometheus`: also those with `prometheus.io/scrape: "true"`.',

@@ -1,6 +1,7 @@
 /** The wire format of a machine's largest users of CPU, memory and disk I/O (record kind 1030, PROTOCOL 4.16). */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 
 export type Resource = 'cpu' | 'memory' | 'io';
 
@@ -28,7 +29,7 @@ function consumerList(resolution: number): Field<readonly Consumer[]> {
 
 export const consumersKind: RecordKind<TopConsumers> = {
   name: 'consumers',
-  number: 1030,
+  number: kindNumbers.consumers,
   priority: 'normal',
   summary: 'The five largest consumers of CPU, memory and disk I/O on a watched machine.',
   examples: [

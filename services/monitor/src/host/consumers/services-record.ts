@@ -2,6 +2,7 @@
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 /** The index of a value is its number on the wire. `finished` is an exit with code 0 that nobody has requested. */
 const serviceStates = [
@@ -55,7 +56,7 @@ const optional = (resolution: number, max: number): Field<number | null> =>
 
 export const servicesKind: RecordKind<ServiceList> = {
   name: 'services',
-  number: 1031,
+  number: kindNumbers.services,
   priority: 'normal',
   shrinks: countingOmitted(firstItemsOf<ServiceList>('the usage of some services', 'services'), maxServiceRows),
   summary: 'The containers and systemd services of a watched machine, with their states and usage.',

@@ -7,6 +7,7 @@ import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type ContainerRun, isServiceRun } from '../../machine/container-runs.ts';
 import { type Ending, endingOfContainer, endings } from '../../machine/endings.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 export interface ServiceEnding {
   /** The type of the subject in the graph. A container is a `unit`. */
@@ -29,7 +30,7 @@ const keptMs = 30 * 24 * 3_600_000;
 
 export const endingsKind: RecordKind<readonly ServiceEnding[]> = {
   name: 'endings',
-  number: 104,
+  number: kindNumbers.endings,
   priority: 'essential',
   shrinks: firstItems('why some services ended'),
   isEmpty: isEmptyList,

@@ -5,6 +5,7 @@
  */
 import { happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { kindNumbers } from '../../manifest.ts';
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
@@ -57,7 +58,7 @@ const suspicionField = field.object<Omit<Suspicion, 'isEndingUnknown'>>({
 
 export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
   name: 'suspicions',
-  number: 91,
+  number: kindNumbers.suspicions,
   priority: 'essential',
   shrinks: firstItems('some possible causes'),
   isEmpty: isEmptyList,
@@ -82,7 +83,7 @@ export const maxPortUnits = 32;
 
 export const portUnitsKind: RecordKind<readonly PortUnit[]> = {
   name: 'port-units',
-  number: 92,
+  number: kindNumbers['port-units'],
   priority: 'essential',
   shrinks: firstItems('the units behind some ports'),
   isEmpty: isEmptyList,

@@ -5,6 +5,7 @@
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 /** The kinds of watched items. A kind's index is its number on the wire, so add new kinds at the end. */
 export const expectationKinds = ['port', 'mount', 'route', 'dns', 'link'] as const;
@@ -84,7 +85,7 @@ function decodeList(payload: Uint8Array): ExpectationList | null {
 
 export const expectationsKind: RecordKind<ExpectationList> = {
   name: 'expectations',
-  number: 40,
+  number: kindNumbers.expectations,
   priority: 'normal',
   shrinks: countingOmitted(firstItemsOf<ExpectationList>('the list of some ports and mounts', 'expectations')),
   summary: 'The ports, mounts, routes, resolvers and links that the machine is expected to have, and their states.',
@@ -118,7 +119,7 @@ export const retireRequestLimits = { count: 48, subjectBytes: 7, nonceBytes: 3 }
 
 export const retireRequestsKind: RecordKind<readonly RetireRequest[]> = {
   name: 'retire-requests',
-  number: 41,
+  number: kindNumbers['retire-requests'],
   priority: 'normal',
   summary: 'Requests that a person made on this node, which ask other nodes to retire an expectation.',
   maxBytes: 1 + retireRequestLimits.count * (retireRequestLimits.subjectBytes + retireRequestLimits.nonceBytes),

@@ -1,5 +1,6 @@
 /** Partial faults of a machine's name servers: their record (PROTOCOL 4.23) and their findings. */
 import { inState, type Statement } from '@starling/contract';
+import { kindNumbers } from '../../manifest.ts';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
@@ -15,7 +16,7 @@ export interface ResolverHealth {
 
 export const resolverHealthKind: RecordKind<ResolverHealth> = {
   name: 'resolver-health',
-  number: 52,
+  number: kindNumbers['resolver-health'],
   priority: 'essential',
   summary: 'Whether the name servers of the machine lose queries, are slow, or resolve only internal names.',
   examples: [

@@ -4,6 +4,7 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 import { goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.ts';
 import { clusterParts, type PartHealth, partStates } from './record.ts';
 
@@ -36,7 +37,7 @@ const partField = field.object<PartDetails>({
 
 export const clusterDetailsKind: RecordKind<ClusterDetails> = {
   name: 'cluster-details',
-  number: 35,
+  number: kindNumbers['cluster-details'],
   priority: 'essential',
   isPublishedAtStart: true,
   summary:

@@ -13,6 +13,7 @@
 import { type AsOf, gapReasonOf, type NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { settingNames } from '../../manifest.ts';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { watcherCount } from '../../records/kubernetes/agreement.ts';
@@ -35,25 +36,25 @@ const settings = {
   ...probeSettings,
   ...daemonSetSettings,
   kubernetesDomain: setting(
-    'KUBERNETES_DOMAIN',
+    settingNames.kubernetesDomain,
     null,
     readText(/^[\w-]{1,63}(?:\.[\w-]{1,63}){0,8}\.?$/, 'a DNS domain, such as cluster.local'),
     'DNS domain of the Kubernetes cluster in which this node runs. The node then probes cluster DNS and, if it uses the Kubernetes API, Service addresses and the API server.',
   ),
   kubernetesProbeWindow: setting(
-    'KUBERNETES_PROBE_WINDOW',
+    settingNames.kubernetesProbeWindow,
     '1m',
     readDuration(6_000, 3_600_000),
     'With `KUBERNETES_DOMAIN`: how long the probes must fail before that is a finding. A node probes twice in this time, and up to twelve times while a probe fails.',
   ),
   kubernetesHostIp: setting(
-    'KUBERNETES_HOST_IP',
+    settingNames.kubernetesHostIp,
     null,
     readText(/^[\d.:a-f]{2,45}$/, 'an IP address'),
     'With `KUBERNETES_DOMAIN`: the address of the machine of this pod. The node probes kube-proxy there, at port 10256.',
   ),
   kubernetesPartialFaults: setting(
-    'KUBERNETES_PARTIAL_FAULTS',
+    settingNames.kubernetesPartialFaults,
     'notify',
     readOneOf('show', 'notify'),
     'With `KUBERNETES_DOMAIN`: whether slow or lossy parts of the cluster, upstream DNS, kube-proxy and the control plane cause notifications.',

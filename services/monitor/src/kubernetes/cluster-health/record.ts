@@ -2,6 +2,7 @@
  * Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17).
  */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
+import { kindNumbers } from '../../manifest.ts';
 import { stripSlots } from '../../platform/probes/strip.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
@@ -80,7 +81,7 @@ function decode(payload: Uint8Array): ClusterHealth | null {
 
 export const clusterHealthKind: RecordKind<ClusterHealth> = {
   name: 'cluster-health',
-  number: 32,
+  number: kindNumbers['cluster-health'],
   priority: 'essential',
   isPublishedAtStart: true,
   summary: 'Whether the pod of the node can use the DNS, the Services and the API server of its Kubernetes cluster.',

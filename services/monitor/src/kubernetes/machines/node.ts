@@ -10,6 +10,7 @@
  *     node-3: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space
  */
 import { readDuration, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.ts';
 import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
@@ -24,7 +25,7 @@ const settings = {
   ...containerSettings,
   ...daemonSetSettings,
   machineGrace: setting(
-    'MACHINE_GRACE',
+    settingNames.machineGrace,
     '5m',
     readDuration(1_000, 86_400_000),
     'With `DAEMON_SET`: how long a new or cordoned machine may be without a running node. One whose node runs may be NotReady for a fifth of this time.',

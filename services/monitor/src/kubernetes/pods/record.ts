@@ -2,6 +2,7 @@
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../manifest.ts';
 
 export const containerFaults = ['crash-loop', 'throttled'] as const;
 
@@ -30,7 +31,7 @@ const problemField = field.object<ContainerProblem>({
 
 export const containersKind: RecordKind<ContainersRecord> = {
   name: 'containers',
-  number: 33,
+  number: kindNumbers.containers,
   priority: 'essential',
   isPublishedAtStart: true,
   shrinks: {

@@ -13,6 +13,7 @@
  * every node joins both into the map of the application, so that the deepest failing workload is the cause (calls.ts).
  */
 import { readBoolean, readDuration, readOneOf, readText, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import { labelKeysOf } from '../../core/policy/owner-selector.ts';
 import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
@@ -40,25 +41,25 @@ const settings = {
   ...daemonSetSettings,
   ...workloadSettings,
   applications: setting(
-    'APPLICATIONS',
+    settingNames.applications,
     'notify',
     readOneOf('show', 'notify'),
     'With `WORKLOADS=notify`: whether callers that cannot reach a Service, and failing CronJobs, cause notifications.',
   ),
   configMapChanges: setting(
-    'CONFIG_MAP_CHANGES',
+    settingNames.configMapChanges,
     'false',
     readBoolean,
     'With `WORKLOADS`: watches the ConfigMaps, so that a message can name the key that changed before a fault. No value is published. Needs the right to list and watch ConfigMaps.',
   ),
   dnsService: setting(
-    'DNS_SERVICE',
+    settingNames.dnsService,
     'kube-system/kube-dns',
     readText(/^[a-z0-9-]{1,63}\/[a-z0-9-]{1,63}$/, 'of the form namespace/name'),
     'With `WORKLOADS`: the Service of cluster DNS, whose dead workload is then the cause of failing DNS.',
   ),
   workloadGrace: setting(
-    'WORKLOAD_GRACE',
+    settingNames.workloadGrace,
     '150s',
     readDuration(10_000, 86_400_000),
     'With `WORKLOADS`: how long a workload may be without a ready pod. Two fifths of this time apply if an event shows a lasting obstacle.',

@@ -19,6 +19,7 @@ import {
   untilTickMs,
 } from '@starling/gossip';
 import { readDuration, setting, type Task } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../../core/feature/needs.ts';
@@ -34,7 +35,7 @@ import { Verdicts } from './verdicts.ts';
 
 const settings = {
   networkWindowMs: setting(
-    'NETWORK_WINDOW',
+    settingNames.networkWindow,
     '30s',
     readDuration(6_000, 600_000),
     'Time over which links are judged. A fault of the network is found in two to three of them.',

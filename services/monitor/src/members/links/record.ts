@@ -5,6 +5,7 @@
 import { type NetworkResponse, zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../../manifest.ts';
 
 /** The types of link faults, worst first. */
 export const faults = ['cut', 'mtu', 'loss', 'delay'] as const;
@@ -174,7 +175,7 @@ const totalsBytes = 10;
 
 export const linksKind: RecordKind<LinkReport> = {
   name: 'links',
-  number: 1_024,
+  number: kindNumbers.links,
   priority: 'essential',
   summary:
     'Loss and round trip of the links of the node, in total and by zone, at most four bad links, and how the node is attached.',

@@ -4,6 +4,7 @@
  * about the flapping replaces the repeated "missing" findings.
  */
 import { listOf, type NodeStatus, timeless } from '@starling/contract';
+import { kindNumbers } from '../../manifest.ts';
 import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
@@ -46,7 +47,7 @@ const example: LeftBehind = { node: 'ab'.repeat(32), name: 'db-1', hasShutDown: 
 
 export const outagesKind: RecordKind<Outages & { readonly leftBehind: readonly LeftBehind[] }> = {
   name: 'outages',
-  number: 84,
+  number: kindNumbers.outages,
   priority: 'essential',
   summary: 'How often the node has lost all its peers lately, and up to eight machines left under an old root.',
   examples: [

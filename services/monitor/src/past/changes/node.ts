@@ -19,6 +19,7 @@ import { readBoolean, setting } from '@starling/runtime';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { consumerSettings } from '@starling/telemetry/machine/settings';
 import { expectationSettings, publishesNames, watchedParts } from '../../machine/settings.ts';
+import { settingNames } from '../../manifest.ts';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { isNeededForWayBack, namedChangesOf } from '../../core/findings/named-changes.ts';
@@ -40,7 +41,7 @@ const settings = {
   ...consumerSettings,
   ...expectationSettings,
   changes: setting(
-    'CHANGES',
+    settingNames.changes,
     'true',
     readBoolean,
     'Keeps and publishes a journal of what changes on this machine, such as upgrades, restarts and the paths of the files that changed before a fault. With `false`, the node still takes marks and names the changes of other machines.',

@@ -4,6 +4,7 @@
 import { truncateText } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 import { type Transition, transitionField, unitsField } from './transition.ts';
 
 /** The types of machine changes. A type's index is its number on the wire, so add new types at the end. */
@@ -167,7 +168,7 @@ const journalField: Field<JournalRecord> = {
 
 export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',
-  number: 65,
+  number: kindNumbers.journal,
   role: 'archive',
   priority: 'essential',
   summary: 'The newest changes of the machine, such as upgrades and restarts, and the marks that the node took.',

@@ -3,6 +3,7 @@ import { maxNoteBytes, personSources, printable } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
+import { kindNumbers } from '../../manifest.ts';
 import type { Note } from './kept.ts';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 
@@ -15,7 +16,7 @@ const maxSigningDelayMs = 60_000;
 /** A node whose records are full does not repeat the notes, and another node then does. */
 export const incidentNotesKind: ReplicatedKind = replicatedKind({
   name: 'incident-notes',
-  number: 19,
+  number: kindNumbers['incident-notes'],
   priority: 'normal',
   shrinks: firstItems('some incident notes'),
   summary: 'The newest notes that people have added to incidents. A few nodes repeat them.',

@@ -1,5 +1,6 @@
 /** The settings that several features about Kubernetes read. */
 import { readOneOf, readText, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 
 /**
  * The setting that decides whether crashing, throttled and evicted pods are reported. The `machines` feature reads the
@@ -7,7 +8,7 @@ import { readOneOf, readText, setting } from '@starling/runtime';
  */
 export const containerSettings = {
   containers: setting(
-    'CONTAINERS',
+    settingNames.containers,
     'off',
     readOneOf('off', 'show', 'notify'),
     'In Kubernetes, with `HOST_ROOT`: reports containers that crash in a loop or are throttled, and evicted pods; every member can read their names. `show` sends no notification about them, and `notify` does.',
@@ -16,7 +17,7 @@ export const containerSettings = {
 
 export const daemonSetSettings = {
   daemonSet: setting(
-    'DAEMON_SET',
+    settingNames.daemonSet,
     null,
     readText(/^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/, 'of the form namespace/name'),
     'With `MACHINE`: the DaemonSet of this pod, `namespace/name`. Three of its nodes then watch which machines should exist. Needs a role for the Kubernetes API.',
@@ -26,13 +27,13 @@ export const daemonSetSettings = {
 /** The feature `dependencies` reads these settings too, because it learns the edges of the watched workloads. */
 export const workloadSettings = {
   workloads: setting(
-    'WORKLOADS',
+    settingNames.workloads,
     'off',
     readOneOf('off', 'show', 'notify'),
     'With `DAEMON_SET`: reports Kubernetes workloads without a ready pod, and pods that cannot start; every member can read their names. `show` sends no notification about them, and `notify` does.',
   ),
   workloadNamespaces: setting(
-    'WORKLOAD_NAMESPACES',
+    settingNames.workloadNamespaces,
     '*',
     readText(
       /^!?(?:[a-z0-9-]{1,63}\*?|\*)(?:,!?(?:[a-z0-9-]{1,63}\*?|\*)){0,255}$/,

@@ -4,6 +4,7 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 import { maxCounterTag, maxCounterTags } from './counter-tags.ts';
 import { scopeField } from '../kubernetes/reports.ts';
 
@@ -246,7 +247,7 @@ function keepListed(list: EntranceList, count: number): EntranceList {
 
 export const entrancesKind: RecordKind<EntranceList> = {
   name: 'entrances',
-  number: 54,
+  number: kindNumbers.entrances,
   role: 'steady',
   priority: 'essential',
   shrinks: { what: 'the details of some entrances', count: countListed, keep: keepListed },

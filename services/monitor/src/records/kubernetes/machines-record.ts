@@ -2,6 +2,7 @@
  * Machines records (kind 30): what Kubernetes says about machines that are unhealthy or being removed (PROTOCOL 4.17).
  */
 import { Reader, Writer } from '@starling/gossip/format';
+import { kindNumbers } from '../../manifest.ts';
 import {
   maxRecordBytes,
   maxReports,
@@ -67,7 +68,7 @@ function keepReports(record: MachinesRecord, count: number): MachinesRecord {
 
 export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   name: 'machines',
-  number: 30,
+  number: kindNumbers.machines,
   priority: 'essential',
   isPublishedAtStart: true,
   shrinks: {

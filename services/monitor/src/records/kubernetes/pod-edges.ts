@@ -1,5 +1,6 @@
 /** Pod edges records (kind 115): the Services that the workloads of one machine use (PROTOCOL 4.17). */
 import type { NodeId } from '@starling/gossip/format';
+import { kindNumbers } from '../../manifest.ts';
 import type { FinderView } from '../finder-view.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
@@ -91,7 +92,7 @@ const exampleUse = { port: 8_080, state: 'working', sinceMs: 0, isRefused: false
 /** Workloads with a failing edge come first, so that they survive if the list is truncated. */
 export const podEdgesKind: RecordKind<readonly WorkloadEdges[]> = {
   name: 'pod-edges',
-  number: 115,
+  number: kindNumbers['pod-edges'],
   priority: 'essential',
   isPublishedAtStart: true,
   shrinks: firstItems('some calls of pods'),

@@ -7,6 +7,7 @@
  */
 import { groupBy } from '@starling/contract';
 import { codecOf, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 import { changeOfReport, isScaledToZeroIn, podFactsOf } from '../earlier-texts.ts';
 import type { ChangeFacts } from './declared-change.ts';
 import { reportFactsField } from './report-facts.ts';
@@ -140,7 +141,7 @@ const recordField = field.mapped(
 
 export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
   name: 'workloads',
-  number: 34,
+  number: kindNumbers.workloads,
   priority: 'essential',
   isPublishedAtStart: true,
   shrinks: firstItemsOf<WorkloadsRecord>('some workloads and Services', 'reports'),

@@ -18,6 +18,7 @@
  */
 import type { Result } from '@starling/gossip/format';
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.ts';
 import { policyStatusKind } from '../../core/policy/record.ts';
@@ -79,7 +80,7 @@ function readEntranceMode(text: string): Result<'notify' | 'show' | 'off'> {
 /** The feature that counts the real requests of sites obeys this setting too. */
 export const entranceSettings = {
   entrances: setting(
-    'ENTRANCES',
+    settingNames.entrances,
     'notify',
     readEntranceMode,
     'Requests the web servers of this machine or the Ingresses of its cluster once a minute (docs/detect/entrances.md); every member can read their names. `show` sends no notification about them.',
@@ -94,13 +95,13 @@ const settings = {
   ...logSettings,
   ...entranceSettings,
   checksCaFile: setting(
-    'CHECKS_CA_FILE',
+    settingNames.checksCaFile,
     null,
     readPath,
     'File with private certificate authorities (PEM) that checks trust, besides those of the system.',
   ),
   checksSecretsFile: setting(
-    'CHECKS_SECRETS_FILE',
+    settingNames.checksSecretsFile,
     null,
     readPath,
     'File with secret request headers of checks, each with the hosts that may receive it (docs/detect/services.md). A change needs no restart.',

@@ -4,6 +4,7 @@
  */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../../manifest.ts';
 import { maxChecks } from '../../core/policy/limits.ts';
 import { maxListedEntrances } from '../../records/entrances/record.ts';
 import { isFailure, outcomeCodes, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
@@ -61,7 +62,7 @@ function readVote(reader: Reader): Vote {
 
 export const votesKind: RecordKind<Votes> = {
   name: 'votes',
-  number: 1056,
+  number: kindNumbers.votes,
   priority: 'essential',
   // A prober repeats its votes every minute, and a known failure needs no haste.
   showsFault: ({ votes }, previous) => {
@@ -100,7 +101,7 @@ export const votesKind: RecordKind<Votes> = {
 
 export const steadyVotesKind: RecordKind<Votes> = {
   name: 'steady-votes',
-  number: 56,
+  number: kindNumbers['steady-votes'],
   role: 'steady',
   priority: 'essential',
   summary: 'The results of the healthy entrances of a node that has many, which the record `votes` then omits.',
@@ -132,7 +133,7 @@ export const steadyVotesKind: RecordKind<Votes> = {
  */
 export const hostedChecksKind: RecordKind<readonly number[]> = {
   name: 'hosted-checks',
-  number: 50,
+  number: kindNumbers['hosted-checks'],
   priority: 'essential',
   isEmpty: isEmptyList,
   summary: 'The checks whose URL has an IP address of the machine of the node.',
@@ -152,7 +153,7 @@ export interface LastPass {
 
 export const lastPassesKind: RecordKind<readonly LastPass[]> = {
   name: 'last-passes',
-  number: 100,
+  number: kindNumbers['last-passes'],
   priority: 'essential',
   shrinks: firstItems('when some failing checks last passed'),
   isEmpty: isEmptyList,
@@ -181,7 +182,7 @@ const maxErrorPages = 20;
 
 export const errorPagesKind: RecordKind<readonly ErrorPage[]> = {
   name: 'error-pages',
-  number: 55,
+  number: kindNumbers['error-pages'],
   priority: 'essential',
   shrinks: firstItems('some error pages'),
   isEmpty: isEmptyList,
@@ -215,7 +216,7 @@ const checkQualityField = field.object<CheckQuality>({
 
 export const checkQualityKind: RecordKind<readonly CheckQuality[]> = {
   name: 'check-quality',
-  number: 51,
+  number: kindNumbers['check-quality'],
   priority: 'essential',
   shrinks: firstItems('the quality of some checks'),
   summary: 'The usual duration of each check that the node probes, and whether the check is slow or unreliable.',

@@ -1,6 +1,7 @@
 /** Probes a URL once, so that a person sees the result of a check before saving it. */
 import { printable, ProblemError, type RouteHandlers } from '@starling/contract';
 import { readBoolean, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { readCheck, type ServiceCheck } from '../../core/policy/check-definition.ts';
 import type { ProbeResult } from '../../platform/probes/probes.ts';
@@ -8,7 +9,7 @@ import { describeVote } from './wording.ts';
 
 export const trialSettings = {
   checksTrials: setting(
-    'CHECKS_TRIALS',
+    settingNames.checksTrials,
     'false',
     readBoolean,
     'Lets the web UI try a check before it is saved: this node then requests any URL once, without secrets. compose.yaml and the demo set it.',

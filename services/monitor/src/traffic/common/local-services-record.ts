@@ -4,6 +4,7 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 import { portField } from '../../records/served-ports.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
@@ -20,7 +21,7 @@ const maxLocalServices = 16;
 
 export const localServicesKind: RecordKind<readonly LocalService[]> = {
   name: 'local-services',
-  number: 18,
+  number: kindNumbers['local-services'],
   priority: 'essential',
   shrinks: firstItems('some local services'),
   isEmpty: isEmptyList,

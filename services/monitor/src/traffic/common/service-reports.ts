@@ -4,6 +4,7 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
+import { kindNumbers } from '../../manifest.ts';
 import { portField } from '../../records/served-ports.ts';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
@@ -176,7 +177,7 @@ const exampleWait: Wait = { port: 5_432, longestMs: 77_000, sinceMs: 1_800_000_0
 
 export const serviceReportsKind: RecordKind<readonly ServiceReport[]> = {
   name: 'service-reports',
-  number: 126,
+  number: kindNumbers['service-reports'],
   priority: 'essential',
   shrinks: firstItems('some examined services'),
   isEmpty: isEmptyList,
@@ -236,7 +237,7 @@ const podReportField = field.object({ workload: field.text(253), sinceMs: field.
 
 export const podReportsKind: RecordKind<readonly PodReport[]> = {
   name: 'pod-reports',
-  number: 116,
+  number: kindNumbers['pod-reports'],
   priority: 'essential',
   shrinks: firstItems('the logs of some workloads'),
   isEmpty: isEmptyList,

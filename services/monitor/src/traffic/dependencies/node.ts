@@ -14,6 +14,7 @@
  */
 import { readOneOf, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
@@ -34,7 +35,7 @@ import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   dependencies: setting(
-    'DEPENDENCIES',
+    settingNames.dependencies,
     'auto',
     readOneOf('auto', 'true', 'false'),
     'Learns from the sockets of this machine which ports of which nodes its programs use (docs/detect/dependencies.md). Every member can read these edges, which have no addresses. With `auto`, a node in a Kubernetes pod instead learns which Services the workloads of its machine use, if it has `HOST_ROOT` and `WORKLOADS`.',

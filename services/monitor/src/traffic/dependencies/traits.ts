@@ -1,5 +1,6 @@
 /** The record with the facts that the graph needs to read the learned edges of a machine (PROTOCOL 4.24). */
 import type { NodeId } from '@starling/gossip/format';
+import { kindNumbers } from '../../manifest.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
@@ -36,7 +37,7 @@ const maxDiskUsers = 8;
 
 export const clientTraitsKind: RecordKind<ClientTraits> = {
   name: 'client-traits',
-  number: 110,
+  number: kindNumbers['client-traits'],
   priority: 'normal',
   shrinks: firstItemsOf<ClientTraits>('some mounts and moved ports', 'networkMounts', 'moves', 'dedicatedDisks'),
   summary: 'Whether the machine names its clients, its network mounts, and the ports that have replaced each other.',

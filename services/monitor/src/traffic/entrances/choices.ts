@@ -1,6 +1,7 @@
 /** Lets the owner of a host leave out an entrance or choose its path, as `starling.entrance` does for a container. */
 import type { Result } from '@starling/gossip/format';
 import { readLabels, setting } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import type { DeclaredSites } from '../../records/entrances/declaration.ts';
 import type { UnwatchedSite } from '../../records/entrances/record.ts';
 import type { LocalDeclaration, LocalSites } from './containers.ts';
@@ -13,7 +14,7 @@ const variable = 'STARLING_ENTRANCE_PATHS';
 
 export const choiceSettings = {
   entrancePaths: setting(
-    'ENTRANCE_PATHS',
+    settingNames.entrancePaths,
     null,
     readChoices,
     'Gives sites of this machine another path or leaves them out, as in `shop.example=/healthz,old.example=off` (docs/detect/site-probes.md).',

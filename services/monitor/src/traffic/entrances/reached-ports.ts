@@ -1,6 +1,7 @@
 /** The record in which a node says whether it still reaches the ports of its peers' sites (PROTOCOL 4.22). It has no address. */
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../../manifest.ts';
 import { type NodeTag, tagField } from '../../records/served-ports.ts';
 import { isEmptyList } from '@starling/telemetry/records/shrinking';
 
@@ -18,7 +19,7 @@ export const maxReachedPorts = 24;
 
 export const reachedPortsKind: RecordKind<readonly ReachedPort[]> = {
   name: 'reached-ports',
-  number: 57,
+  number: kindNumbers['reached-ports'],
   priority: 'essential',
   isEmpty: isEmptyList,
   summary: "The ports of its peers' sites that the node has reached, and since when a port has been blocked.",

@@ -1,6 +1,7 @@
 /** The record in which a node publishes the usual waits at the pods of its machine (PROTOCOL 4.25). */
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../../manifest.ts';
 import { portField } from '../../records/served-ports.ts';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import type { Load } from './usual-waits.ts';
@@ -38,7 +39,7 @@ const workloadField = field.object<WorkloadWaits>({
 
 export const usualWaitsKind: RecordKind<PublishedWaits> = {
   name: 'usual-waits',
-  number: 127,
+  number: kindNumbers['usual-waits'],
   priority: 'normal',
   shrinks: firstItemsOf('the usual waits of some workloads', 'workloads'),
   isEmpty: ({ workloads }) => workloads.length === 0,

@@ -16,6 +16,7 @@
  */
 import { factsOf } from '@starling/contract';
 import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starling/runtime';
+import { settingNames } from '../../manifest.ts';
 import { hostScope } from '../../records/entrances/record.ts';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { subjectId } from '../../core/causes/subject.ts';
@@ -64,19 +65,19 @@ const settings = {
   ...probeSettings,
   ...workloadSettings,
   requests: setting(
-    'REQUESTS',
+    settingNames.requests,
     'true',
     readBoolean,
     'Counts the real requests of each site, from the metrics of the routers on this machine, and with `LOGS` from their access logs (docs/detect/requests.md). Every member can read the counts, and the names of sites and backends.',
   ),
   requestsCritical: setting(
-    'REQUESTS_CRITICAL',
+    settingNames.requestsCritical,
     '0.5',
     readRatio,
     "The share of a site's requests that must fail, while its good answers fall as much, for a critical message.",
   ),
   requestsFrom: setting(
-    'REQUESTS_FROM',
+    settingNames.requestsFrom,
     null,
     readNamedSources,
     'Sources of counts that the node does not find by itself, separated by commas: `traefik=http://127.0.0.1:8082/metrics` for a router of this machine, or `shop.example=/srv/shop/access.log` for the log of a site or a check.',

@@ -4,6 +4,7 @@ import { type Condition, conditionsKind } from '@starling/telemetry/records/cond
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
+import { kindNumbers } from '../../../manifest.ts';
 import { type ConditionFacts, conditionFactsKind } from '../facts.ts';
 import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.ts';
 
@@ -45,7 +46,7 @@ const entryField = field.object<ProgramEntry>({
 
 export const programConditionsKind: RecordKind<readonly ProgramEntry[]> = {
   name: 'program-conditions',
-  number: 107,
+  number: kindNumbers['program-conditions'],
   priority: 'essential',
   summary: 'The programs whose numbers the node checks with the rules of the policy, and their conditions.',
   shrinks: { ...firstItems<ProgramEntry>('the conditions of some programs'), hidesFaults: true },

@@ -1,5 +1,6 @@
 /** The edges between the containers of one machine. The ports of containers can repeat, so such an edge leads to a unit. */
 import type { NodeId } from '@starling/gossip/format';
+import { kindNumbers } from '../../../manifest.ts';
 import { type GraphSource, type Need, subjectId } from '../../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../../core/findings/finder.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
@@ -32,7 +33,7 @@ const linkField = field.object<Omit<ContainerLink, 'ports'>>({
 
 export const containerLinksKind: RecordKind<readonly ContainerLink[]> = {
   name: 'container-links',
-  number: 121,
+  number: kindNumbers['container-links'],
   priority: 'essential',
   shrinks: firstItems('some calls between containers'),
   isEmpty: isEmptyList,

@@ -3,12 +3,12 @@
  * when nobody else does. Open and recently closed incidents are in a small file, so that a change does not rewrite the month.
  */
 import type { AsOf, TimelineEvent } from '@starling/contract';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { eventsOfIncident, isAboutPresence } from '@starling/monitor/core/incidents/events';
-import { formatIncidents, parseIncidents } from '@starling/monitor/core/incidents/stored-incidents';
-import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import type { Findings } from '@starling/monitor/core/findings/findings';
+import { kindOf } from '../core/findings/finding-kinds.ts';
+import { eventsOfIncident, isAboutPresence } from '../core/incidents/events.ts';
+import { formatIncidents, parseIncidents } from '../core/incidents/stored-incidents.ts';
+import { incidentLimits } from '../core/incidents/incident-log.ts';
+import type { LoggedIncident } from '../core/incidents/incident.ts';
+import type { Findings } from '../core/findings/findings.ts';
 import type { Now } from '@starling/gossip';
 import type { Scheduler, StoredFile, StoredFileOptions, Task } from '@starling/runtime';
 

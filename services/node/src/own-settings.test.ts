@@ -1,9 +1,21 @@
 import { settingsOfList } from '@starling/telemetry/feature/feature-list';
 import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
 import { describe, expect, it } from 'vitest';
-import { monitorSettingNames } from '../monitor-setting-names.ts';
-import { ownSettings, withoutSecrets } from '../own-settings.ts';
-import { readSettings, settingDefinitions } from './settings.ts';
+import {
+  asksForTelemetryOnly,
+  type Environment,
+  readSettingsWith,
+  type Settings,
+  withoutSecrets,
+} from './own-settings.ts';
+import { readTelemetryOnlySettings } from './telemetry-only.ts';
+
+/** Reads the settings of a node whose plug-in has two settings. */
+function readSettings(environment: Environment, args: readonly string[]): Settings {
+  return asksForTelemetryOnly(environment, args)
+    ? readTelemetryOnlySettings(environment, args, ['NOTIFY', 'PROBES'])
+    : readSettingsWith(settingsOfList(telemetryFeatures), environment, args);
+}
 
 const required = { STARLING_CERTIFICATE_DIR: '/c', STARLING_TRUST_DIR: '/t' };
 
@@ -207,13 +219,7 @@ describe('readSettings', () => {
 describe('STARLING_TELEMETRY_ONLY', () => {
   const telemetryOnly = { ...required, STARLING_TELEMETRY_ONLY: 'true' };
 
-  it('accepts exactly the settings of a full node', () => {
-    const known = [...Object.values(ownSettings), ...Object.values(settingsOfList(telemetryFeatures))];
-    const others = Object.values(settingDefinitions).filter((definition) => !known.includes(definition));
-    expect(monitorSettingNames).toEqual(others.map(({ name }) => name).sort());
-  });
-
-  it("names the monitor's settings in one warning, and keeps none of their values", () => {
+  it("names the plug-in's settings in one warning, and keeps none of their values", () => {
     const settings = readSettings(
       { ...telemetryOnly, STARLING_NOTIFY: 'slack:https://chat.example/secret\nhttps://hook.example/secret' },
       ['--probes', 'true', '--docker=tcp://127.0.0.1:2375'],

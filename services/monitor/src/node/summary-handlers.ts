@@ -15,13 +15,13 @@ import {
   wholeIncidentsOf,
 } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { describeIncident } from '@starling/monitor/core/incidents/incident';
-import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
-import { networkEvents, networkIncidents } from '@starling/monitor/network-incidents';
-import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
+import { kindOf } from '../core/findings/finding-kinds.ts';
+import { describeIncident } from '../core/incidents/incident.ts';
+import { incidentLimits } from '../core/incidents/incident-log.ts';
+import { networkEvents, networkIncidents } from '../network-incidents.ts';
+import { headlineOfIncident } from '../past/reports/headline.ts';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { readQueryTime } from '../api/time-query.ts';
+import { readQueryTime } from '@starling/telemetry/history/query-time';
 import { findGaps, type Gap } from './data-gaps.ts';
 import type { IncidentsReader } from './incident-handlers.ts';
 

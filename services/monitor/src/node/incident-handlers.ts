@@ -8,12 +8,12 @@ import {
   wholeIncidentsOf,
 } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { networkIncidents } from '@starling/monitor/network-incidents';
+import { kindOf } from '../core/findings/finding-kinds.ts';
+import { describeIncident, endOf, findIncident, type LoggedIncident } from '../core/incidents/incident.ts';
+import { networkIncidents } from '../network-incidents.ts';
 import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
-import { throwUnknownNode } from '../api/route-parts.ts';
-import { readQueryTime } from '../api/time-query.ts';
+import { throwUnknownNode } from '@starling/telemetry/view/route-parts';
+import { readQueryTime } from '@starling/telemetry/history/query-time';
 
 /** An answer has at most this many incidents; the newest are kept. */
 const maxIncidents = 5_000;

@@ -1,24 +1,28 @@
 /** Starts the features of the monitor, with the context and the services that telemetry alone does not need. */
 import { performance } from 'node:perf_hooks';
-import type { OwnMachine, RunningFeature } from '@starling/monitor/core/feature/feature';
-import { guardedHooksOf } from '@starling/monitor/core/feature/guarded-hooks';
-import type { Links } from '@starling/monitor/core/feature/links';
-import type { NodeServices } from '@starling/monitor/core/feature/needs';
-import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
-import type { Findings } from '@starling/monitor/core/findings/findings';
-import type { Machine } from '@starling/monitor/machine/machine';
-import { networkIncidents } from '@starling/monitor/network-incidents';
-import { nodeFeatures } from '@starling/monitor/node-features';
-import type { Cluster } from '@starling/monitor/platform/kubernetes/cluster';
-import { recordKinds } from '@starling/monitor/record-kind-list';
-import type { Watchers } from '@starling/monitor/watchers/watchers';
+import type { OwnMachine, RunningFeature } from '../core/feature/feature.ts';
+import { guardedHooksOf } from '../core/feature/guarded-hooks.ts';
+import type { Links } from '../core/feature/links.ts';
+import type { NodeServices } from '../core/feature/needs.ts';
+import type { ExceptionSwitch } from '../core/findings/exceptions.ts';
+import type { Findings } from '../core/findings/findings.ts';
+import type { Machine } from '../machine/machine.ts';
+import { networkIncidents } from '../network-incidents.ts';
+import { nodeFeatures } from '../node-features.ts';
+import type { Cluster } from '../platform/kubernetes/cluster.ts';
+import { recordKinds } from '../record-kind-list.ts';
+import type { Watchers } from '../watchers/watchers.ts';
 import type { CertificateSource, Member } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureList, ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
-import type { NodeBase } from '../wiring/base.ts';
-import { type FeatureDependencies, featureResources, type RunningFeatures } from '../wiring/features.ts';
-import { watchErrorLogger } from '../wiring/kubernetes.ts';
+import type { ModeBase } from '@starling/telemetry/feature/plug-in';
+import {
+  type FeatureDependencies,
+  featureResources,
+  type RunningFeatures,
+} from '@starling/telemetry/feature/running-features';
+import { watchErrorLogger } from '@starling/telemetry/kubernetes/watch-errors';
 
 /** What only the monitor uses of the outside world. The virtual fleet (test/fleet) replaces these parts. */
 export interface MonitorResources extends Pick<NodeServices, 'probes' | 'openReceiverTransport'> {
@@ -30,7 +34,7 @@ export interface MonitorResources extends Pick<NodeServices, 'probes' | 'openRec
   readonly features?: FeatureList<Findings, NodeServices>;
 }
 
-export type MonitorBase = NodeBase & MonitorResources;
+type MonitorBase = ModeBase & MonitorResources;
 
 /** @throws StartError */
 export function startFeatures(
@@ -98,7 +102,7 @@ function clusterOf({ settings, log, clock, random, watchers }: MonitorBase, daem
 }
 
 /** Gives the features the measurements and probes of the transport. */
-function linksOf({ settings, platform }: NodeBase, member: Member, certificates: CertificateSource): Links {
+function linksOf({ settings, platform }: ModeBase, member: Member, certificates: CertificateSource): Links {
   const options = { ...settings.listen, certificates: certificates.current };
   return {
     read: (connection) => member.connections.readLink(connection),

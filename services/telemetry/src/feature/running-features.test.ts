@@ -1,15 +1,14 @@
-import type { Feature, NoSettings, RunningFeature } from '@starling/telemetry/feature/feature';
-import { type FeatureList, listFeatures } from '@starling/telemetry/feature/feature-list';
-import type { Needs, NodeServices } from '@starling/telemetry/feature/needs';
+import type { Feature, NoSettings, RunningFeature } from './feature.ts';
+import { type FeatureList, listFeatures } from './feature-list.ts';
+import type { Needs, NodeServices } from './needs.ts';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
 import { RevocationFilter } from '../../../network/src/certificates/revoked.ts';
 import type { LocalMember } from '../../../network/src/local-member.ts';
 import { memberOf } from '../../../network/src/member.ts';
-import type { NodeBase } from './base.ts';
-import { type FeatureDependencies, featureResources, RunningFeatures } from './features.ts';
-import { contextOf } from '../../../telemetry/src/feature/context.fixture.ts';
+import { type FeatureBase, type FeatureDependencies, featureResources, RunningFeatures } from './running-features.ts';
+import { contextOf } from './context.fixture.ts';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 
@@ -21,7 +20,7 @@ async function startList(list: FeatureList<unknown, NodeServices>, rig = new Cor
     ...contextOf(),
     settings: { cluster: 'starling' },
     identity: { nodeId: rig.key.id },
-  } as unknown as NodeBase;
+  } as unknown as FeatureBase;
   const member = memberOf({ engine: rig.engine, revoked } as LocalMember);
   const dependencies = { member, certificates: {} } as FeatureDependencies;
   const running = new RunningFeatures();

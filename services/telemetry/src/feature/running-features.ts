@@ -2,36 +2,50 @@
 import type { RouteHandlers } from '@starling/contract';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { Registry } from '@starling/http';
-import { StartError } from '@starling/network';
 import {
-  type FeatureContext,
-  FeatureStartError,
-  type Reading,
-  type RunningFeature,
-} from '@starling/telemetry/feature/feature';
-import type { FeatureList, ListedFeature, ListOffers } from '@starling/telemetry/feature/feature-list';
-import { type IsolatedFeature, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
-import type { NodeServices } from '@starling/telemetry/feature/needs';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { RecordPublisher } from '@starling/telemetry/records/record-publisher';
-import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
-import type { NodeBase } from './base.ts';
-import type { OpenCertificates } from './certificates.ts';
-import type { Gossip } from './gossip.ts';
+  type CertificateSource,
+  type Member,
+  type MemberResources,
+  type NetworkSettings,
+  StartError,
+} from '@starling/network';
+import { type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from './feature.ts';
+import type { FeatureList, ListedFeature, ListOffers } from './feature-list.ts';
+import { type IsolatedFeature, type IsolatedParts, startIsolated } from './isolation.ts';
+import type { NodeServices } from './needs.ts';
+import type { RecordKind } from '../records/record-kind.ts';
+import { RecordPublisher } from '../records/record-publisher.ts';
+import { SeriesRecorder } from '../series/series-recorder.ts';
+import type { NetworkState } from '../view/network-state.ts';
 
-export interface FeatureDependencies extends Pick<Gossip, 'member' | 'view'> {
-  readonly certificates: OpenCertificates;
+/** What the features need of the parts that exist before the member of the network. */
+export interface FeatureBase
+  extends
+    Pick<MemberResources, 'identity' | 'clock' | 'scheduler' | 'random'>,
+    Pick<NodeServices, 'storage' | 'blockStorage' | 'beginLongLoop'>,
+    Pick<FeatureContext, 'machine' | 'log'> {
+  readonly settings: Pick<NetworkSettings, 'name' | 'cluster'> & {
+    /** The values of the settings that features declare, by their keys. */
+    readonly features: Readonly<Record<string, unknown>>;
+  };
+  readonly version: string;
+}
+
+export interface FeatureDependencies {
+  readonly member: Member;
+  readonly view: NetworkState;
+  readonly certificates: CertificateSource & Required<Pick<FeatureContext['self'], 'renewalObstacle'>>;
   readonly registry: Registry;
   readonly labels: FeatureContext['self']['labels'];
 }
 
-/** What the features get from the node. The monitor adds members to both objects. */
+/** What the features get from the node. A plug-in adds members to both objects. */
 export interface FeatureResources<Services = NodeServices> {
   readonly context: Omit<FeatureContext, keyof IsolatedParts>;
   readonly services: Services;
 }
 
-interface StartOptions<Evaluator, Services> extends FeatureResources<Services>, Pick<Gossip, 'view'> {
+interface StartOptions<Evaluator, Services> extends FeatureResources<Services>, Pick<FeatureDependencies, 'view'> {
   readonly evaluator: Evaluator;
   /** Called for each feature that has started, with its position among the started features. */
   readonly onStarted?: (feature: IsolatedFeature, index: number) => void;
@@ -47,7 +61,7 @@ export class RunningFeatures {
   /** @throws StartError */
   async start<Evaluator, Services>(
     list: FeatureList<Evaluator, Services>,
-    { clock, scheduler, storage, log }: NodeBase,
+    { clock, scheduler, storage, log }: FeatureBase,
     { context, services, view, evaluator, onStarted }: StartOptions<Evaluator, Services>,
   ): Promise<ListOffers> {
     const names = Object.keys(list.features);
@@ -108,7 +122,7 @@ export class RunningFeatures {
 
 /** @param kinds all kinds of records that the features may publish */
 export function featureResources(
-  base: NodeBase,
+  base: FeatureBase,
   dependencies: FeatureDependencies,
   kinds: readonly RecordKind[],
 ): FeatureResources {
@@ -123,7 +137,7 @@ export function featureResources(
 }
 
 function featureContext(
-  base: NodeBase,
+  base: FeatureBase,
   { member, view, certificates, labels }: FeatureDependencies,
   { publish, blindSpots }: RecordPublisher,
 ): FeatureResources['context'] {
@@ -155,7 +169,7 @@ function featureContext(
 }
 
 function nodeServices(
-  base: NodeBase,
+  base: FeatureBase,
   { member, view, registry }: FeatureDependencies,
   { blindSpots }: RecordPublisher,
 ): NodeServices {

@@ -1,7 +1,7 @@
 import { headlineOf } from '@starling/contract';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
-import type { Finder } from '@starling/monitor/core/findings/finder';
-import type { Findings } from '@starling/monitor/core/findings/findings';
+import type { Finder } from '../core/findings/finder.ts';
+import type { Findings } from '../core/findings/findings.ts';
 import { beforeEach, expect, it } from 'vitest';
 import {
   createView,
@@ -11,7 +11,7 @@ import {
   third,
   type ViewFixture,
 } from '../../../../test/support/network-view.ts';
-import { FindingChanges } from '../api/finding-changes.ts';
+import { FindingChanges } from '../../../node/src/api/finding-changes.ts';
 import { networkExposition } from '@starling/telemetry/prometheus/network-exposition';
 
 const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };

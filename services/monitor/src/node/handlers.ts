@@ -1,7 +1,7 @@
 /** The routes of a full node that need the monitor, apart from the routes that single features serve. */
 import type { RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import type { ApiOptions } from '../api/api-types.ts';
+import type { RunningMode } from '@starling/telemetry/feature/plug-in';
 import { commonHandlers } from './common-handlers.ts';
 import { incidentHandlers, type IncidentsReader } from './incident-handlers.ts';
 import { serviceHandlers } from './service-handlers.ts';
@@ -11,7 +11,7 @@ export function monitorHandlers(
   findings: IncidentsReader,
   clock: { now(): Now },
   features: Partial<RouteHandlers> = {},
-): ApiOptions['monitorHandlers'] {
+): RunningMode['plugInHandlers'] {
   return (view) => ({
     ...commonHandlers(view, () => findings.incidents(), clock),
     ...incidentHandlers(view, findings, clock),

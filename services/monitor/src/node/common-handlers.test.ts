@@ -1,16 +1,10 @@
-import { recordKinds } from '@starling/monitor/record-kind-list';
-import { withdrawalsKind } from '@starling/monitor/core/rules/withdrawals';
-import type { KnownKind } from '@starling/telemetry/records/record-kind';
+import { kindNumbers } from '../manifest.ts';
+import { withdrawalsKind } from '../core/rules/withdrawals.ts';
 import { expect, it } from 'vitest';
-import { createView, other } from '../../../test/support/network-view.ts';
-import { commonHandlers } from './monitor/common-handlers.ts';
-import { telemetryOnlyMode } from './telemetry-only.ts';
+import { createView, other } from '../../../../test/support/network-view.ts';
+import { commonHandlers } from './common-handlers.ts';
 
-it('a node with telemetry only announces exactly the kinds of a full node', () => {
-  const listOf = (kinds: readonly KnownKind[]): string[] => kinds.map(({ name, number }) => `${name} ${number}`).sort();
-  expect(listOf(telemetryOnlyMode.kinds)).toEqual(listOf(recordKinds));
-});
-
+const kinds = Object.entries(kindNumbers).map(([name, number]) => ({ name, number }));
 const withdrawals = [{ idHash: 1, reason: 'unmeasured' }] as const;
 
 it.each([
@@ -18,7 +12,7 @@ it.each([
   ['unreadable', [Uint8Array.of(9)], null],
   ['absent', [], null],
 ])('a node with telemetry only serves a record of the monitor that is %s', async (state, payloads, value) => {
-  const { now, core, view, apply } = createView({ kinds: telemetryOnlyMode.kinds });
+  const { now, core, view, apply } = createView({ kinds });
   const records = payloads.map((payload) => ({ kind: withdrawalsKind.number, payload }));
   const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };
   apply(core.merge({ origin: other, via: other, sequence: 1, descriptor, records }, now.monotonicMs));

@@ -1,5 +1,5 @@
 import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starling/contract';
-import type { FindingDraft } from '@starling/monitor/core/findings/finder';
+import type { FindingDraft } from '../core/findings/finder.ts';
 import { expect, it } from 'vitest';
 import { contractError } from '../../../../test/support/contract-check.ts';
 import { createView, findingsOfView, other } from '../../../../test/support/network-view.ts';
@@ -7,7 +7,7 @@ import { incidentHandlers } from './incident-handlers.ts';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { IncidentKeeper } from './incident-keeper.ts';
 import { commonHandlers } from './common-handlers.ts';
-import { networkEvents } from '@starling/monitor/network-incidents';
+import { networkEvents } from '../network-incidents.ts';
 
 /** The finding of the example in docs/develop/extending.md. Its feature knows nothing of incidents. */
 const reboot: FindingDraft = { subject: other, cause: 'reboot-required', severity: 'warning', text: 'needs a reboot' };

@@ -1,17 +1,13 @@
-/** All settings of a node. This file loads the monitor, whose features declare their own settings. */
-import { probeSettings } from '@starling/monitor/platform/probes/settings';
-import { settingsOfList } from '@starling/telemetry/feature/feature-list';
-import { nodeFeatures } from '@starling/monitor/node-features';
+/** All settings of a node with the monitor, as services/node/src/run.ts reads them. */
+import { featureSettings } from '../../services/monitor/src/node/monitor.ts';
 import {
   asksForTelemetryOnly,
   type Environment,
   ownSettings,
   readSettingsWith,
   type Settings,
-} from '../own-settings.ts';
-import { readTelemetryOnlySettings } from '../telemetry-only.ts';
-
-const featureSettings = { ...settingsOfList(nodeFeatures), ...probeSettings };
+} from '../../services/node/src/own-settings.ts';
+import { readTelemetryOnlySettings } from '../../services/node/src/telemetry-only.ts';
 
 /** In the order of the reference. */
 export const settingDefinitions = { ...ownSettings, ...featureSettings };

@@ -1,9 +1,9 @@
 /** Collects the sources of the list of services from the features, and answers `GET /v1/services/status`. */
 import type { RouteHandlers } from '@starling/contract';
-import { parseSubject } from '@starling/monitor/core/causes/subject';
-import { finderViewOf } from '@starling/monitor/core/findings/finder';
-import type { Job } from '@starling/monitor/service-drafts';
-import { listServices } from '@starling/monitor/service-list';
+import { parseSubject } from '../core/causes/subject.ts';
+import { finderViewOf } from '../core/findings/finder.ts';
+import type { Job } from '../service-drafts.ts';
+import { listServices } from '../service-list.ts';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { IncidentsReader } from './incident-handlers.ts';
 

@@ -1,22 +1,21 @@
 /** The routes that every node serves with code of the monitor. A node with telemetry only loads this file on demand. */
 import { dayMs, type NodesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { networkEvents } from '@starling/monitor/network-incidents';
-import { pastFindings } from '@starling/monitor/past-findings';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import type { LoggedIncident } from '../core/incidents/incident.ts';
+import { networkEvents } from '../network-incidents.ts';
+import { pastFindings } from '../past-findings.ts';
+import { recordKinds } from '../record-kind-list.ts';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { MonitorHandlers } from '../api/api-types.ts';
-import { historyDefinitionsOf } from '../api/history-handlers.ts';
-import { findId } from '../api/route-parts.ts';
-import { readQueryTime } from '../api/time-query.ts';
+import type { PlugInHandlers } from '@starling/telemetry/feature/plug-in';
+import { findId, historyDefinitionsOf } from '@starling/telemetry/view/route-parts';
+import { readQueryTime } from '@starling/telemetry/history/query-time';
 
 /** @param logged returns the incident log of this node */
 export function commonHandlers(
   view: NetworkReader,
   logged: () => readonly LoggedIncident[],
   clock: { now(): Now },
-): MonitorHandlers {
+): PlugInHandlers {
   return {
     nodesAt: (at) => nodesAt(view, logged(), at, clock.now().wallMs),
     listEvents: async ({ query: { from = '7d', node, all } }) => {

@@ -1,0 +1,27 @@
+/** What a node runs between its view and its API: a plug-in, the whole of telemetry, or telemetry without the past. */
+import { type FeatureList, settingsOfList } from '@starling/telemetry/feature/feature-list';
+import type { LoadedPlugIn, NodeMode } from '@starling/telemetry/feature/plug-in';
+import { featureResources } from '@starling/telemetry/feature/running-features';
+import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import { plugIn } from './plug-ins.ts';
+
+/** Loads what a node runs unless `STARLING_TELEMETRY_ONLY` is true. */
+export async function loadFullNode(): Promise<LoadedPlugIn> {
+  if (plugIn !== undefined) return plugIn.load();
+  const { telemetryFeatures } = await import('@starling/telemetry/telemetry-features');
+  return { featureSettings: settingsOfList(telemetryFeatures), openMode: async () => telemetryMode(telemetryFeatures) };
+}
+
+/** Returns the mode that starts a list of telemetry's features, and evaluates nothing. */
+export function telemetryMode(list: FeatureList): NodeMode {
+  return {
+    kinds: telemetryKinds,
+    start: async (base, features, dependencies, stack) => {
+      stack.defer(() => features.stop());
+      const resources = featureResources(base, dependencies, telemetryKinds);
+      await features.start(list, base, { ...resources, view: dependencies.view, evaluator: null });
+      const none = [] as const;
+      return { findings: { recent: () => none, lastKnown: () => none } };
+    },
+  };
+}

@@ -1,0 +1,12 @@
+/** The only file of the node that names a plug-in. Without the lines that name it, the node runs the whole of telemetry. */
+import * as monitorManifest from '@starling/monitor/manifest';
+import type { PlugIn } from '@starling/telemetry/feature/plug-in';
+
+const loadMonitor: PlugIn['load'] = () => import('@starling/monitor/node');
+const loadMonitorHandlers: PlugIn['loadHandlers'] = () => import('@starling/monitor/handlers');
+
+// A plug-in decides the order in which all features start, so a node has at most one plug-in.
+// prettier-ignore
+export const [plugIn]: readonly [PlugIn?] = [
+  { manifest: monitorManifest, load: loadMonitor, loadHandlers: loadMonitorHandlers },
+];

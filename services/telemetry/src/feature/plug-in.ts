@@ -1,0 +1,79 @@
+/**
+ * What a node knows of a plug-in, such as the monitor. A plug-in brings settings, kinds of records and features, and answers
+ * requests to the API. services/node/src/plug-ins.ts names the plug-in, and no other file of the node does.
+ */
+import type { NodesResponse, RouteHandlers } from '@starling/contract';
+import type { EngineEvent, Now } from '@starling/gossip';
+import type { NetworkSettings, probe } from '@starling/network';
+import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { NoteUnread } from '../measuring/own-mounts.ts';
+import type { KnownKind } from '../records/record-kind.ts';
+import type { FindingsReader, NetworkReader } from '../view/network-reader.ts';
+import type { SettingTable } from './feature.ts';
+import type { ListOffers } from './feature-list.ts';
+import type { FeatureBase, FeatureDependencies, RunningFeatures } from './running-features.ts';
+
+export interface PlugIn {
+  /** A node with telemetry only reads the manifest, and does not call `load`. */
+  readonly manifest: {
+    /** By the name of the kind. */
+    readonly kindNumbers: Readonly<Record<string, number>>;
+    readonly settingNames: Readonly<Record<string, string>>;
+    /** The variable that is read if a setting's own variable is not set, by the name of the setting. */
+    readonly settingAliases: Readonly<Record<string, string>>;
+  };
+  readonly load: () => Promise<LoadedPlugIn>;
+  /** Loads the handlers with which a node with telemetry only shows the records of full nodes. */
+  readonly loadHandlers: () => Promise<{
+    readonly commonHandlers: (view: NetworkReader, logged: () => [], clock: { now(): Now }) => PlugInHandlers;
+  }>;
+}
+
+export interface LoadedPlugIn {
+  /** The settings of all features that the mode starts, in the order of the reference. */
+  readonly featureSettings: SettingTable;
+  /** Returns the mode with the real clients for the outside world. The client is null without the Kubernetes API. */
+  readonly openMode: (version: string, kubernetes: KubernetesClient | null) => Promise<NodeMode>;
+}
+
+/** What runs in a node between the view and the API: the features of telemetry, alone or with those of a plug-in. */
+export interface NodeMode {
+  /** The kinds of records that the node announces. */
+  readonly kinds: readonly KnownKind[];
+  /** Starts what must run before the first measurement, and adds its stop to the stack. */
+  readonly prepare?: (base: ModeBase, stack: AsyncDisposableStack) => Promise<{ readonly noteUnread: NoteUnread }>;
+  /** Starts the features and the parts that evaluate them, and adds their stops to the stack. @throws StartError */
+  readonly start: (
+    base: ModeBase,
+    features: RunningFeatures,
+    dependencies: FeatureDependencies,
+    stack: AsyncDisposableStack,
+  ) => Promise<RunningMode>;
+}
+
+/** What a mode may use of the node. */
+export interface ModeBase extends FeatureBase {
+  readonly settings: FeatureBase['settings'] &
+    Pick<NetworkSettings, 'listen'> & {
+      /** Name of the Kubernetes node on which this pod runs. */
+      readonly machine: string | null;
+      readonly permittedNamespaces: readonly string[] | null;
+      readonly telemetry: { readonly docker: string | null };
+    };
+  readonly platform: { readonly probePath: typeof probe };
+}
+
+export interface RunningMode extends Pick<ListOffers, 'checks'> {
+  readonly findings: FindingsReader;
+  /** Returns the handlers for a group of clients, who may see only this view. */
+  readonly plugInHandlers?: ((view: NetworkReader) => PlugInHandlers) | undefined;
+  /** Called for each event of the engine, after the features. */
+  readonly onEvent?: (event: EngineEvent, now: Now) => void;
+}
+
+/** The handlers that need code of the plug-in. A node with telemetry only has the three that are named here. */
+export type PlugInHandlers = Partial<RouteHandlers> &
+  Pick<RouteHandlers, 'listEvents' | 'getDecodedRecord'> & {
+    /** Answers `/v1/nodes?at=`. */
+    readonly nodesAt: (at: string) => Promise<NodesResponse>;
+  };
