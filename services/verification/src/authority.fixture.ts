@@ -26,6 +26,7 @@ import {
 } from '@starling/gossip';
 import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
 import { type Increment, incrementKind } from '@starling/telemetry/history/increment';
+import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
 import type { RecordCheckInput } from './record-check.ts';
 import { webClusterTagOf } from './signature-check.ts';
 
@@ -182,6 +183,7 @@ export async function createCheckInput(
     trust: trustIn(root),
     status: shown,
     metrics: new Map(definitions),
+    recordKinds: telemetryKinds,
     signBundle,
     nowMs,
   };

@@ -1,5 +1,6 @@
 /** Checks the record of a node, and compares it with the status that a command has got. */
 import type { NodeStatus } from '@starling/contract';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { passed, type Verification, verificationOf } from './checks.ts';
 import { SignatureChecker, type SignatureCheckInput } from './signature-check.ts';
 import { describeHistory, readHistory } from './signed-history.ts';
@@ -8,6 +9,8 @@ import { compareStatus, listRecords } from './status-check.ts';
 export interface RecordCheckInput extends SignatureCheckInput {
   readonly nodeId: string;
   readonly cluster: string;
+  /** The kinds of records that are named in the result, and compared with `status`. */
+  readonly recordKinds: readonly RecordKind[];
   /** The node as a command got it: its labels and conditions are compared, but not its values. */
   readonly status?: NodeStatus;
 }
@@ -20,8 +23,8 @@ export async function checkRecord(input: RecordCheckInput): Promise<Verification
   const history = readHistory(bundles);
   const allChecks = [
     ...checks,
-    ...(input.status === undefined ? [] : compareStatus(bundles, input.status)),
-    ...listRecords(bundles),
+    ...(input.status === undefined ? [] : compareStatus(bundles, input.status, input.recordKinds)),
+    ...listRecords(bundles, input.recordKinds),
     ...(history === null ? [] : [passed('History', describeHistory(history))]),
   ];
   const { incarnation, sequence } = newest;

@@ -1,6 +1,7 @@
 import type { ConditionInfo, NodeStatus } from '@starling/contract';
 import { conditionsKind } from '@starling/telemetry/records/conditions';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
 import { type Bundle, encodeDescriptor, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { createCheckInput, makeAuthority } from './authority.fixture.ts';
@@ -35,7 +36,7 @@ const node = {
   labels,
   conditions: conditionsKind.toJson?.(conditions),
 } as unknown as NodeStatus;
-const outcomes = (change: object, signed = bundles, listed?: readonly RecordKind[]) =>
+const outcomes = (change: object, signed = bundles, listed: readonly RecordKind[] = telemetryKinds) =>
   compareStatus(signed, { ...node, ...change }, listed)
     .map(({ outcome }) => outcome)
     .join(' ');
@@ -65,7 +66,7 @@ it('conditions of an earlier life do not count', () => {
 it('unreadable conditions are not verified as none', () => {
   const signed = [bundle(3, conditionsKind.number, Uint8Array.of(1)), descriptor];
   expect(outcomes({ conditions: undefined }, signed)).toBe('passed skipped');
-  expect(listRecords(signed)[0]?.text).toBe('The signature covers conditions (2:3, unreadable).');
+  expect(listRecords(signed, telemetryKinds)[0]?.text).toBe('The signature covers conditions (2:3, unreadable).');
 });
 
 it('a new kind is verified as soon as it is listed', () => {

@@ -1,7 +1,6 @@
 /** Compares the labels of a node, and what the listed kinds of records add to it, with the signed records. */
 import type { NodeStatus } from '@starling/contract';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { recordKinds } from '@starling/monitor/record-kind-list';
 import { type Bundle, decodeDescriptor, kinds } from '@starling/gossip/format';
 import { bundleNumberOf, type Check, failed, passed, skipped } from './checks.ts';
 
@@ -21,7 +20,7 @@ function currentRecord(bundles: readonly Bundle[], kind: number): SignedRecord |
 }
 
 /** Names the signed record of each listed kind. `bundles`: verified, newest first. */
-export function listRecords(bundles: readonly Bundle[], listed: readonly RecordKind[] = recordKinds): Check[] {
+export function listRecords(bundles: readonly Bundle[], listed: readonly RecordKind[]): Check[] {
   const found = listed.flatMap((kind) => {
     const record = currentRecord(bundles, kind.number);
     if (record === null) return [];
@@ -31,11 +30,7 @@ export function listRecords(bundles: readonly Bundle[], listed: readonly RecordK
 }
 
 /** `bundles`: verified, newest first. */
-export function compareStatus(
-  bundles: readonly Bundle[],
-  node: NodeStatus,
-  listed: readonly RecordKind[] = recordKinds,
-): Check[] {
+export function compareStatus(bundles: readonly Bundle[], node: NodeStatus, listed: readonly RecordKind[]): Check[] {
   const isSameMoment = bundles[0] !== undefined && bundleNumberOf(bundles[0]) === bundleNumberOf(node);
   // An honest node may publish between the request for its status and that for its record.
   const differs = (title: string, text: string): Check =>

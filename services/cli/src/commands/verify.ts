@@ -73,11 +73,13 @@ export const verify = defineCommand({
     // In the bundle, the library's chunk would run before the polyfill that it needs.
     await import('reflect-metadata');
     const { checkRecord } = await import('@starling/verification');
+    const { recordKinds } = await import('@starling/monitor/record-kind-list');
     const verification = await checkRecord({
       nodeId: only.id,
       cluster,
       record,
       trust,
+      recordKinds,
       status: only,
       nowMs: Date.now(),
     });
