@@ -130,6 +130,8 @@ export const allowedImports: readonly ImportRule[] = [
       'monitor/records': ['monitor/{manifest.ts,api,machine,platform}'],
       // Each feature declares its kinds of findings as data, and this file collects the kinds.
       'monitor/core/findings/kind-lists.ts': ['monitor/{manifest.ts,api,core}', 'monitor/**/kinds.ts'],
+      // The functions that end findings lie apart from the kinds, and this file collects those functions.
+      'monitor/core/incidents/kind-ends.ts': ['monitor/core', 'monitor/**/outcome.ts'],
       'monitor/core': ['monitor/{manifest.ts,api,machine,platform,records}'],
       [areas]: ['monitor/{manifest.ts,api,machine,platform,records,core}'],
       'monitor/*.ts': ['monitor/{*.ts,api,machine,platform,records,core}', areas],

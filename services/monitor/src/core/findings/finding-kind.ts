@@ -1,10 +1,8 @@
 /** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
-import type { Finding, NodeStatus, Statement } from '@starling/contract';
+import type { Statement } from '@starling/contract';
 import type { Rule } from '../rules/rule.ts';
 import type { SubjectType } from '../causes/subject.ts';
 import type { Quiet } from './quiet.ts';
-import type { Verdict } from '../incidents/problem.ts';
-import type { FinderView } from '../../records/finder-view.ts';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];
@@ -33,19 +31,10 @@ export interface RuleFacts {
 
 /**
  * How the findings of a kind end. By default, a finding is resolved when its finder no longer returns it, its machine is
- * alive, and no other finding continues it (incidents/outcome.ts).
+ * alive, and no other finding continues it (incidents/outcome.ts). A kind that needs a function for its end lists
+ * that function in its feature's `outcome.ts` (`KindEnd`).
  */
 export interface Ending {
-  /**
-   * Says what has become of a finding that has vanished, or returns undefined to accept the default. The function must be
-   * pure. Its file must not import the table of kinds, not even through `finder.ts`, because that table imports the file.
-   */
-  readonly endOf?: (vanished: Finding, view: FinderView) => Verdict | undefined;
-  /**
-   * Returns the machines without whose good report a vanished finding is not over. The finding then joins the incident of
-   * such a machine that is absent, even if something else inhibits the finding. The rules of `endOf` apply to this function.
-   */
-  readonly awaitedNodesOf?: (vanished: Finding, view: FinderView) => readonly NodeStatus[];
   /** How long the finding may outlast its cause and still be its victim, if that is longer than two minutes. */
   readonly recoveryMs?: number;
   /** True if the finding is about the check in its fact `check`, and is withdrawn when that check is removed. */

@@ -23,7 +23,7 @@ import { currentViewOf, type Finder, type FinderView, runFinders } from './finde
 import { isAbsence, kindOf } from './finding-kinds.ts';
 import { allExceptions, type ExceptionSwitch } from './exceptions.ts';
 import { ViewTracker } from './view-tracker.ts';
-import type { Ending } from './finding-kind.ts';
+import type { KindEnd } from '../incidents/problem.ts';
 
 type FindingSource = Pick<
   RunningFeature,
@@ -39,7 +39,7 @@ export interface RecordAdvisers {
   /** Adds the field `kubernetesCluster`. */
   readonly withClusters: Annotator;
   /** Says how a finding ends because of its subject, whatever its kind. */
-  readonly endOfSubject: NonNullable<Ending['endOf']>;
+  readonly endOfSubject: NonNullable<KindEnd['endOf']>;
   /** Returns the names of the checks that exist although the policy does not list them. */
   readonly discoveredChecks: (view: FinderView) => ReadonlySet<string>;
 }

@@ -16,8 +16,8 @@ import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.ts';
 import { isOfMostMachines } from '../causes/most-machines.ts';
 import { parseSubject } from '../causes/subject.ts';
 import { isOfRemovedCheck } from '../policy/removed-check.ts';
-import type { Removal, Verdict } from './problem.ts';
-import type { Ending } from '../findings/finding-kind.ts';
+import { kindEnds } from './kind-ends.ts';
+import type { KindEnd, Removal, Verdict } from './problem.ts';
 
 /** The result of one computation of the findings. */
 export interface Observation extends NetworkSnapshot {
@@ -30,7 +30,7 @@ export interface Observation extends NetworkSnapshot {
   /** Returns the decision about a node that is no longer expected, if this node keeps that decision. */
   readonly removalOf?: ((id: string) => Removal | undefined) | undefined;
   /** Says how a finding ends because of its subject, whatever its kind. It is asked after `endOf` of that kind. */
-  readonly endOfSubject?: Ending['endOf'] | undefined;
+  readonly endOfSubject?: KindEnd['endOf'] | undefined;
   /** Applies the present silences to findings that are no longer listed. */
   readonly withSilences?: (findings: readonly Finding[]) => readonly Finding[];
 }
@@ -76,7 +76,7 @@ export function verdictsIn(observation: Observation, nodeOf: NodeOf): (vanished:
       verdictByOwnNodes(vanished, present) ??
       verdictByAwaitedNodes(vanished, present) ??
       verdictByInhibition(vanished, present) ??
-      kindOf(vanished.cause).endOf?.(vanished, view) ??
+      kindEnds.get(vanished.cause)?.endOf?.(vanished, view) ??
       observation.endOfSubject?.(vanished, view) ??
       defaultVerdict(vanished, present)
     );
@@ -115,7 +115,7 @@ function verdictByOwnNodes(vanished: Finding, present: Present): Verdict | undef
 
 /** A finding stays open while a machine that must confirm its end has not done so. */
 function verdictByAwaitedNodes(vanished: Finding, { view, byNode, nodeOf }: Present): Verdict | undefined {
-  const awaited = kindOf(vanished.cause).awaitedNodesOf?.(vanished, view) ?? [];
+  const awaited = kindEnds.get(vanished.cause)?.awaitedNodesOf?.(vanished, view) ?? [];
   if (awaited.length === 0) {
     const isUnheard = isAbsence(vanished) && hasNoNewRecord(vanished, vanished.subject.nodes.map(nodeOf)[0]);
     return isUnheard ? { state: 'unknown' } : undefined;

@@ -1,5 +1,6 @@
 /** A problem is the life of one finding, from its first evidence to its end. Only the tracker changes a problem. */
-import type { Finding, IncidentInfo } from '@starling/contract';
+import type { Finding, IncidentInfo, NodeStatus } from '@starling/contract';
+import type { FinderView } from '../../records/finder-view.ts';
 import type { WithdrawalReason } from '../rules/withdrawals.ts';
 import type { Start } from './stopwatch.ts';
 
@@ -120,3 +121,20 @@ export function rootOf<Item extends { readonly cause: Item | null }>(problem: It
   while (root.cause !== null) root = root.cause;
   return root;
 }
+
+/** The functions that decide how the findings of one kind end. */
+export interface KindEnd {
+  /**
+   * Says what has become of a finding that has vanished, or returns undefined to accept the default. The function must be
+   * pure.
+   */
+  readonly endOf?: (vanished: Finding, view: FinderView) => Verdict | undefined;
+  /**
+   * Returns the machines without whose good report a vanished finding is not over. The finding then joins the incident of
+   * such a machine that is absent, even if something else inhibits the finding. The rules of `endOf` apply to this function.
+   */
+  readonly awaitedNodesOf?: (vanished: Finding, view: FinderView) => readonly NodeStatus[];
+}
+
+/** Maps the name of a kind of finding to the functions that decide its end. */
+export type KindEnds = Readonly<Record<string, KindEnd>>;

@@ -6,7 +6,6 @@ import { inState, type Statement } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
-import { endOfStalledPort } from './outcome.ts';
 
 export const expectationKinds: FindingKinds = {
   'port-closed': {
@@ -47,7 +46,6 @@ export const expectationKinds: FindingKinds = {
     serviceState: 'does not work',
     isHang: true,
     class: 'service',
-    endOf: endOfStalledPort,
     about: ['port', 'port'],
     effect: 'stops',
     isFaultMetric: true,

@@ -1,11 +1,9 @@
 /** The finding about a path between services that worked and now fails (docs/detect/dependencies.md). */
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
-import { unprovenEndsOf } from './outcome.ts';
 
 export const dependencyKinds: FindingKinds = {
   'dependency-unreachable': {
     class: 'service',
-    awaitedNodesOf: unprovenEndsOf,
     phrases: ['cannot reach a service', 'cannot reach a service'],
     meaning:
       'Programs keep trying to use a port that they used regularly, and get no connection or no answer. The finding is only a note while each of these programs is served by another server of the same pool.',

@@ -4,12 +4,17 @@ import { isPresent } from '@starling/telemetry/members/find-node';
 import type { FinderView } from '../../records/finder-view.ts';
 import { tagOf } from '../../records/served-ports.ts';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';
+import type { KindEnds } from '../../core/incidents/problem.ts';
+
+export const dependencyEnds: KindEnds = {
+  'dependency-unreachable': { awaitedNodesOf: unprovenEndsOf },
+};
 
 /**
  * The finding about a path leaves out absent machines, and the clients that may not yet have noticed the return of a port.
  * Returns the machines that prevent a good observation of such a path: its absent server, or the clients that still fail.
  */
-export function unprovenEndsOf(path: Finding, { nodes, record }: FinderView): NodeStatus[] {
+function unprovenEndsOf(path: Finding, { nodes, record }: FinderView): NodeStatus[] {
   const { port, failingClients = 1, workingClients = 0 } = factsOf(path);
   const tag = path.id.split(':')[1];
   const server = nodes.find(({ id }) => tagOf(id) === tag);

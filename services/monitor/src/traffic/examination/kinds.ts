@@ -1,12 +1,10 @@
 /** The findings about a service that runs, but fails its clients (docs/investigate/incidents.md). */
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
-import { endOfHang } from './outcome.ts';
 
 export const examinationKinds: FindingKinds = {
   'service-waiting': {
     leadType: 'wait',
     class: 'service',
-    endOf: endOfHang,
     phrases: ['has a service that keeps its clients waiting', 'have services that keep their clients waiting'],
     meaning:
       'Requests to a service have had no answer for much longer than is usual, and the service itself waits for no other service. Without a failed check or job, this is reported only if a client keeps giving up and has had no answer for 45 s.',
@@ -22,7 +20,6 @@ export const examinationKinds: FindingKinds = {
     leadType: 'errors',
     class: 'service',
     isLoggedError: true,
-    endOf: endOfHang,
     phrases: ['has a service with new errors', 'have services with new errors'],
     meaning:
       'Below a failed check or job, this is the deepest service that logs error lines which were absent or rare before, or the service that such lines of a client name. A log line alone never raises this finding.',
@@ -34,7 +31,6 @@ export const examinationKinds: FindingKinds = {
   'service-crowded': {
     leadType: 'errors',
     class: 'service',
-    endOf: endOfHang,
     phrases: ['has a service with too many connections', 'have services with too many connections'],
     meaning:
       'Below a failed check, this is the deepest service with a sign, and it has at least 50 lasting connections at its Unix sockets, which is more than twice the usual number. The number alone never raises this finding.',
@@ -44,7 +40,6 @@ export const examinationKinds: FindingKinds = {
   },
   'service-frozen': {
     class: 'service',
-    endOf: endOfHang,
     phrases: ['has a frozen service', 'have frozen services'],
     meaning: 'A signal, a debugger or the freezer has stopped all processes of a service that has work waiting.',
     advice: 'Continue the service with `systemctl kill -s CONT <unit>` or `systemctl thaw <unit>`, or restart it.',

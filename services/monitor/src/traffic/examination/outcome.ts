@@ -1,16 +1,23 @@
 /** Decides what has become of a finding about a service that kept a client waiting. */
 import { factsOf, type Finding } from '@starling/contract';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import type { Verdict } from '../../core/incidents/problem.ts';
+import type { KindEnds, Verdict } from '../../core/incidents/problem.ts';
 import type { FinderView } from '../../records/finder-view.ts';
 import { serviceReportsKind } from '../common/service-reports.ts';
+
+export const examinationEnds: KindEnds = {
+  'service-waiting': { endOf: endOfHang },
+  'service-errors': { endOf: endOfHang },
+  'service-crowded': { endOf: endOfHang },
+  'service-frozen': { endOf: endOfHang },
+};
 
 /**
  * A hang without a failed check is resolved only when its client is no longer stuck. If the client's node is gone, or has
  * restarted and may have lost its baseline, nobody can observe the recovery, and the hang ends as unmeasured.
  * Returns undefined for a hang that is resolved, and for a finding that no stuck client has raised.
  */
-export function endOfHang(vanished: Finding, { nodes, record }: FinderView): Verdict | undefined {
+function endOfHang(vanished: Finding, { nodes, record }: FinderView): Verdict | undefined {
   const { reporter, reporterIncarnation, waitedPort, waitingUnit, symptom } = factsOf(vanished);
   if (reporter === undefined || symptom !== undefined) return undefined;
   const node = nodeById(nodes, reporter);

@@ -1,5 +1,4 @@
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
-import { endOfRequests } from './outcome.ts';
 
 /** The counts of real requests need two minutes longer than a probe to show a recovery. */
 const recoveryMs = 240_000;
@@ -10,7 +9,6 @@ export const requestKinds: FindingKinds = {
     recoveryMs,
     // Only real requests inherit a mute, and their counts recover later than the muted probe.
     keepsMuteOfCause: true,
-    endOf: endOfRequests,
     isHarm: true,
     effect: 'impairs',
     isSymptom: true,
@@ -33,7 +31,6 @@ export const requestKinds: FindingKinds = {
   'requests-rejected': {
     class: 'service',
     recoveryMs,
-    endOf: endOfRequests,
     isHarm: true,
     isSymptom: true,
     needsChange: true,
@@ -51,7 +48,6 @@ export const requestKinds: FindingKinds = {
   'requests-slow': {
     class: 'service',
     recoveryMs,
-    endOf: endOfRequests,
     isHarm: true,
     effect: 'impairs',
     isSymptom: true,

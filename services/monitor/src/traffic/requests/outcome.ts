@@ -3,12 +3,18 @@ import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/con
 import type { FinderView } from '../../records/finder-view.ts';
 import { type CountedRequests, placedCounters } from '../../records/request-counts.ts';
 import type { WithdrawalReason } from '../../core/rules/withdrawals.ts';
-import type { Verdict } from '../../core/incidents/problem.ts';
+import type { KindEnds, Verdict } from '../../core/incidents/problem.ts';
+
+export const requestEnds: KindEnds = {
+  'requests-failing': { endOf: endOfRequests },
+  'requests-rejected': { endOf: endOfRequests },
+  'requests-slow': { endOf: endOfRequests },
+};
 
 /** A node that has just started may not have published its counts again. */
 const startSeconds = 120;
 
-export function endOfRequests(vanished: Finding, view: FinderView): Verdict | undefined {
+function endOfRequests(vanished: Finding, view: FinderView): Verdict | undefined {
   const { nodes } = view;
   const { counted } = factsOf(vanished);
   if (counted === undefined) return undefined;
