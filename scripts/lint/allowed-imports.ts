@@ -73,8 +73,8 @@ export const allowedImports: readonly ImportRule[] = [
   },
   {
     reason: 'A node with telemetry only must not load the monitor: use import().',
-    guards: ['monitor', 'node/monitor'],
-    allows: { 'node/monitor': everything, node: ['monitor/manifest.ts'] },
+    guards: ['monitor'],
+    allows: { node: ['monitor/manifest.ts'] },
     ignores: ['type', 'dynamic'],
   },
 
@@ -182,6 +182,6 @@ export const allowedImports: readonly ImportRule[] = [
   {
     reason: 'The adapters of the node do not know one another: wiring/ joins them.',
     guards: ['node/*/**'],
-    allows: { 'node/{*.ts,wiring,monitor}': everything, 'node/*': ['node/monitor'] },
+    allows: { 'node/{*.ts,wiring}': everything, 'node/*': [] },
   },
 ];

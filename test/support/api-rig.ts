@@ -11,7 +11,7 @@ import { NetworkState } from '../../services/telemetry/src/view/network-state.ts
 import { type IssuedLeaf, type TestAuthority, createTestAuthority } from './authority.ts';
 import { FakeCore } from './fake-core.ts';
 import { sendRequest } from './http-response.ts';
-import { findingsOfView } from './network-view.ts';
+import { findingsOfView } from './monitor-view.ts';
 import type { Api, ApiOptions } from '../../services/node/src/api/api-types.ts';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { monitorHandlers } from '../../services/monitor/src/node/handlers.ts';

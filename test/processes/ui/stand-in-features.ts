@@ -34,7 +34,7 @@ import { dependencyGraph } from '../../../services/monitor/src/traffic/dependenc
 import { portUnitGraph, suspicionFindings } from '../../../services/monitor/src/host/expectations/evidence.ts';
 import { withServiceFacts } from '../../../services/monitor/src/host/expectations/service-facts.ts';
 import { workloadFindings, workloadGraph } from '../../../services/monitor/src/kubernetes/workloads/findings.ts';
-import { findingsOfView } from '../../support/network-view.ts';
+import { findingsOfView } from '../../support/monitor-view.ts';
 import type { MadeUpNetwork } from './made-up-network.ts';
 import { shopReceivers } from './made-up-shop.ts';
 import { madeUpTrace } from './made-up-trace.ts';

@@ -3,14 +3,8 @@ import { type Condition, conditionsKind } from '@starling/telemetry/records/cond
 import type { Finder } from '../core/findings/finder.ts';
 import type { Findings } from '../core/findings/findings.ts';
 import { beforeEach, expect, it } from 'vitest';
-import {
-  createView,
-  findingsOfView,
-  other,
-  self,
-  third,
-  type ViewFixture,
-} from '../../../../test/support/network-view.ts';
+import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
+import { other, self, third, type ViewFixture } from '../../../../test/support/network-view.ts';
 import { FindingChanges } from '../../../node/src/api/finding-changes.ts';
 import { networkExposition } from '@starling/telemetry/prometheus/network-exposition';
 
@@ -25,12 +19,12 @@ const full: Condition = {
   text: '/data is 98.0 % full',
 };
 
-let { now, core, view, apply }: ViewFixture = createView();
+let { now, core, view, apply }: ViewFixture = createMonitorView();
 let findings: Findings;
 let sequence = 0;
 
 beforeEach(() => {
-  ({ now, core, view, apply } = createView());
+  ({ now, core, view, apply } = createMonitorView());
   findings = findingsOfView(view);
 });
 

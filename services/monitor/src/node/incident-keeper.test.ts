@@ -2,7 +2,8 @@ import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starlin
 import type { FindingDraft } from '../core/findings/finder.ts';
 import { expect, it } from 'vitest';
 import { contractError } from '../../../../test/support/contract-check.ts';
-import { createView, findingsOfView, other } from '../../../../test/support/network-view.ts';
+import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
+import { other } from '../../../../test/support/network-view.ts';
 import { incidentHandlers } from './incident-handlers.ts';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { IncidentKeeper } from './incident-keeper.ts';
@@ -14,7 +15,7 @@ const reboot: FindingDraft = { subject: other, cause: 'reboot-required', severit
 
 /** Starts a node with these files, this many seconds after the first start. */
 async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
-  const { now, core, view, apply } = createView();
+  const { now, core, view, apply } = createMonitorView();
   now.wallMs += afterSeconds * 1_000;
   const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };
   apply(core.merge({ origin: other, via: other, sequence: 1, descriptor }, now.monotonicMs));
@@ -202,7 +203,7 @@ it('one incident comes with advice, and an unknown id is an error that names the
 });
 
 it('a condition keeps its start and its events keep their age while the clocks of its node and of this node are set', async () => {
-  const { now, core, view, apply } = createView();
+  const { now, core, view, apply } = createMonitorView();
   const findings = findingsOfView(view);
   const startMs = now.wallMs;
   let sequence = 0;

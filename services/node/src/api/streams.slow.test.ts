@@ -3,7 +3,8 @@ import type { NodeId } from '@starling/gossip';
 import type { WebSocket } from '@starling/http';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.ts';
-import { createView, findingsOfView, other, third } from '../../../../test/support/network-view.ts';
+import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
+import { other, third } from '../../../../test/support/network-view.ts';
 import { NetworkState } from '@starling/telemetry/view/network-state';
 import { apiLimits } from './api-limits.ts';
 import { Streams } from './streams.ts';
@@ -104,7 +105,7 @@ describe('a stream', () => {
   });
 
   it('carries one value of each program: the first that is no default metric of prom-client', async () => {
-    const fixture = createView();
+    const fixture = createMonitorView();
     const metrics = ['process_open_fds', 'queue', 'orders'].map(
       (name) => ({ name, attributes: {}, unit: '1', type: 'gauge', exponent: 0 }) as const,
     );

@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
-import { createView, findingsOfView, other } from '../../../../test/support/network-view.ts';
+import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
+import { other } from '../../../../test/support/network-view.ts';
 import { networkExposition } from './network-exposition.ts';
 
 it('the series of a full disk stay unchanged while its machine is missing, and end when it is forgotten', () => {
-  const { now, core, view, apply } = createView();
+  const { now, core, view, apply } = createMonitorView();
   const findings = findingsOfView(view);
   const seriesOfDisk = () =>
     [...networkExposition(view, { findings: findings.current(), lastKnown: findings.lastKnown() })].filter((line) =>

@@ -1,12 +1,13 @@
 import type { RunningFeature } from './feature.ts';
 import { expect, it, vi } from 'vitest';
-import { createView, findingsOfView, other, self } from '../../../../../test/support/network-view.ts';
+import { createMonitorView, findingsOfView } from '../../../../../test/support/monitor-view.ts';
+import { other, self } from '../../../../../test/support/network-view.ts';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { featureFailureMs, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
 import { guardedHooksOf } from './guarded-hooks.ts';
 
 async function run(feature: RunningFeature & { offers?: object }, fallbacks?: object) {
-  const { now, view, apply } = createView();
+  const { now, view, apply } = createMonitorView();
   const error = vi.fn();
   let parts!: IsolatedParts;
   const time = new VirtualTime();
