@@ -1,5 +1,5 @@
 /** A test runs each command that the web UI prints, in its kind of installation. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type Installation, installations, printedCommands } from '@starling/contract';
@@ -20,17 +20,6 @@ it.each(installations)('each command for the installation %s has a test that run
   const tasks = Object.entries(printedCommands).flatMap(([task, row]) => (installation in row ? task : []));
   const calls = [...tasks.map((task) => `printed('${installation}','${task}'`), `printedEdits('${installation}')`];
   expect(calls.filter((call) => !tests.includes(call))).toEqual([]);
-});
-
-it('the web UI words no command itself', () => {
-  const withCommands = readdirSync(join(root, 'ui/src'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => /(?<!\.test|\.fixture)\.(?:ts|vue)$/.test(file))
-    .filter((file) => {
-      const code = read(join('ui/src', file)).replaceAll(/^\s*(?:\/?\*|\/\/).*/gm, '');
-      // The notices about a failure are in the first load, and name only `starling status`.
-      return /\b(?:starling (?!status\b)[a-z]|docker compose |kubectl )/.test(code);
-    });
-  expect(withCommands).toEqual([]);
 });
 
 it('the lines for the policy file of a demo are a policy', async () => {

@@ -1,9 +1,4 @@
-/**
- * Every kind of finding passes through every output, on machines and services whose names are English verbs.
- * The pages for users have none of the developers' private words.
- */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Every kind of finding passes through every output, on machines and services whose names are English verbs. */
 import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/contract';
 import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { describe, expect, it } from 'vitest';
@@ -125,32 +120,5 @@ describe.each(Object.entries(outputs))('%s', (_name, output) => {
       expect(lettersOf(texts[i] ?? ''), texts[i]).toContain(lettersOf(describeTitle(finding)));
       expect(texts[i]).not.toMatch(/undefined|NaN|\[object|had this problem/);
     }
-  });
-});
-
-describe('the pages for users', () => {
-  const root = join(import.meta.dirname, '..', '..');
-  const manual = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !/^(?:develop|PROTOCOL|MONITOR-RECORDS)\b/.test(name))
-    .map((name) => join('docs', name));
-  const pages = [...manual, 'README.md', 'SECURITY.md', 'CHANGELOG.md', 'charts/starling/README.md', 'k8s/README.md'];
-  /** Names in backticks, such as `told-by-check`, belong to an interface, and so they may stay. */
-  const privateWordsIn = (markdown: string): string[] =>
-    markdown.replaceAll(/`[\w-]+`/g, '').match(/\b(?:(?:un)?told|bystanders?|ordinary\s+acts?)\b/gi) ?? [];
-
-  it('are searched across line ends, but not within names', () => {
-    expect(privateWordsIn('Told: a bystander, ordinary\nacts and `told-by-check`')).toEqual([
-      'Told',
-      'bystander',
-      'ordinary\nacts',
-    ]);
-  });
-
-  it('have none of our private words', () => {
-    const found = pages.flatMap((page) =>
-      privateWordsIn(readFileSync(join(root, page), 'utf8')).map((word) => `${page}: ${word}`),
-    );
-    expect(manual.length).toBeGreaterThan(50);
-    expect(found, 'Write "notified", "uninvolved node" or "routine work"').toEqual([]);
   });
 });

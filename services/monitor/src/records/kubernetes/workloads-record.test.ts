@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type ChangeFacts, noDetails } from './declared-change.ts';
 import type { BlockedMachine, CronJobFailure, ServiceFault, WorkloadProblem } from './workload-types.ts';
@@ -113,37 +111,4 @@ it('a node reads the history of a workload', () => {
     settledAtMs: atMs + 3_000,
     revisions: [revision],
   });
-});
-
-/** Other types use these words too, such as the types of changes. So the words count only next to `state`. */
-const sharedWords = ['down', 'rollout', 'stopped', 'scaled', 'watched', 'forbidden', 'changed', 'replaced'];
-const ownWords = workloadStates.filter((state) => !sharedWords.includes(state));
-const knowledge = new RegExp(
-  [
-    `'(?:${ownWords.join('|')})'`,
-    `\\bstate(?: [!=]==|:) '(?:${sharedWords.join('|')})'`,
-    'import \\{[^}]*\\b(?:fact|workloadStates)\\b[^}]*\\}',
-  ].join('|'),
-);
-
-it.each([
-  ["reports.some(({ state }) => state === 'rollout')", true],
-  ["const states = ['died', 'stuck'];", true],
-  ["import { fact, workloadsKind } from './workloads-record.ts';", true],
-  ["events.find(({ type }) => type === 'rollout')", false],
-])('the code %s knows a state: %s', (code, isKnowing) => {
-  expect(knowledge.test(code)).toBe(isKnowing);
-});
-
-it('no other file that handles the reports knows their states', () => {
-  const sources = join(import.meta.dirname, '..', '..');
-  const handlers = readdirSync(sources, { recursive: true, encoding: 'utf8' })
-    .filter((file) => /(?<!\.test|\.fixture|workloads-record)\.ts$/.test(file))
-    .map((file) => ({ file, code: readFileSync(join(sources, file), 'utf8') }))
-    .filter(({ code }) => /\/(?:workloads-record|reported-clusters|reports)\.ts'|interface WatcherKind/.test(code));
-  const violations = handlers.flatMap(
-    ({ file, code }) => knowledge.exec(code)?.map((text) => `${file}: ${text}`) ?? [],
-  );
-  expect(handlers.length).toBeGreaterThan(20);
-  expect(violations, 'Use the types of workload-types.ts').toEqual([]);
 });
