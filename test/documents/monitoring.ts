@@ -1,4 +1,4 @@
-/** Generates docs/monitoring from the alerts and the dashboards of the chart, for Prometheus without Kubernetes. */
+/** Generates the dashboards, the chart's causes, and the chart's alerts for Prometheus without Kubernetes. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
@@ -22,7 +22,7 @@ interface Alert {
 }
 
 /** Pods and namespaces are instances and jobs. */
-export function withoutKubernetes(text: string): string {
+function withoutKubernetes(text: string): string {
   return text
     .replaceAll(/\bnamespace\b/g, 'job')
     .replaceAll(/\bNamespace\b/g, 'Job')

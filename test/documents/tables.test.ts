@@ -7,7 +7,7 @@ import { gapsPage } from './gaps.ts';
 import { httpApiPage } from './http-api.ts';
 import { machineMetricsPage } from './machine-metrics.ts';
 import { messagesText } from './messages.ts';
-import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monitoring.ts';
+import { alertRules, chartCauses, dashboards } from './monitoring.ts';
 import { noMessagePage } from './no-message.ts';
 import { protocolLimitsPage } from './protocol-limits.ts';
 import { recordKindsPage, recordLayoutsPage } from './record-kinds.ts';
@@ -29,8 +29,6 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/record-kinds.md', recordKindsPage],
   ['reference/record-layouts.md', recordLayoutsPage],
   ['monitoring/alerts.yaml', alertRules],
-  ['monitoring/dashboard.json', () => withoutKubernetes(dashboards.fleet())],
-  ['monitoring/dashboard-internals.json', () => withoutKubernetes(dashboards.internals())],
   ['../charts/starling/causes.yaml', chartCauses],
   ['../charts/starling/dashboards/starling.json', dashboards.fleet],
   ['../charts/starling/dashboards/starling-internals.json', dashboards.internals],

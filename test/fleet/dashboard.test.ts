@@ -37,7 +37,7 @@ it('every query of the dashboard names metrics and labels that /metrics/network 
   const labelsOf = (metric: string): string[] =>
     scrape.split('\n').flatMap((line) => (line.startsWith(`${metric}{`) ? matchesOf(line, /[{,](\w+)="/g) : []));
 
-  const file = new URL('../../docs/monitoring/dashboard.json', import.meta.url);
+  const file = new URL('../../charts/starling/dashboards/starling.json', import.meta.url);
   const { panels, templating } = JSON.parse(readFileSync(file, 'utf8')) as Dashboard;
   const queries = [
     ...panels.flatMap(({ targets = [] }) => targets.map(({ expr, legendFormat = '' }) => `${legendFormat} ${expr}`)),

@@ -1,6 +1,8 @@
 /**
  * The parts that both Grafana dashboards share. The Grafana Foundation SDK keeps the JSON valid for Grafana's schema.
  *
+ * The chart replaces the words "job" and "instance" with "namespace" and "pod", in queries and in texts alike.
+ *
  * Links and alerts in Grafana name a panel by its id. A panel therefore keeps its id when it moves or gets another title, and
  * a new panel takes a number that its dashboard has never used.
  */
@@ -20,7 +22,7 @@ import { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-s
 
 export const datasource = { type: 'prometheus', uid: '${datasource}' };
 
-/** Returns a dashboard with the variables `datasource` and `namespace`, and a link to the other dashboard. */
+/** Returns a dashboard with the variables `datasource` and `job`, and a link to the other dashboard. */
 export function newDashboard(title: string, uid: string): DashboardBuilder {
   const link = new DashboardLinkBuilder('Starling')
     .type(DashboardLinkType.Dashboards)
@@ -35,7 +37,7 @@ export function newDashboard(title: string, uid: string): DashboardBuilder {
     .tooltip(DashboardCursorSync.Crosshair)
     .link(link)
     .withVariable(new DatasourceVariableBuilder('datasource').label('Prometheus').type('prometheus'))
-    .withVariable(queryVariable('namespace', 'Namespace', 'label_values(starling_node_info, namespace)'));
+    .withVariable(queryVariable('job', 'Job', 'label_values(starling_node_info, job)'));
 }
 
 /** Returns a variable that selects any number of values of a label, and all values at first. */

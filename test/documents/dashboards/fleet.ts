@@ -10,7 +10,7 @@ import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/sta
 import { PanelBuilder as TableBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { chart, datasource, labelVariable, newDashboard, row } from './builders.ts';
 
-const network = 'namespace="$namespace"';
+const network = 'job="$job"';
 const machines = `${network},node=~"$machine"`;
 
 export function fleetDashboard(): DashboardBuilder {

@@ -201,7 +201,7 @@ it.for([
       (file) => (JSON.parse(readFileSync(join(chart, 'dashboards', `${file}.json`), 'utf8')) as Dashboard).panels,
     )
     .flatMap(({ targets = [] }) =>
-      targets.map(({ expr }) => expr.replace('$namespace', namespace).replace('$pod', '.*')),
+      targets.map(({ expr }) => expr.replace('job="$job"', `namespace="${namespace}"`).replace('$instance', '.*')),
     )
     .find((expr) => expr.includes(metric));
   // A pod that moves is not measured for a moment, so the line may lack two of its minutes.

@@ -77,8 +77,9 @@ describe('The tarball of npm pack', () => {
   });
 
   it('has the rules and dashboards for Prometheus', () => {
-    const installed = join(starling, '..', '..', 'starling-telemetry', 'docs', 'monitoring');
-    expect(readdirSync(installed)).toEqual(readdirSync(join(root, 'docs', 'monitoring')));
+    const installed = join(starling, '..', '..', 'starling-telemetry');
+    for (const folder of ['docs/monitoring', 'charts/starling/dashboards'])
+      expect(readdirSync(join(installed, folder))).toEqual(readdirSync(join(root, folder)));
   });
 
   it('leaves a lock file that npm ci accepts', async () => {

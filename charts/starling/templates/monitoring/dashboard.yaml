@@ -8,7 +8,12 @@ metadata:
   {{- with include "starling.annotations" (list . .Values.monitoring.dashboard.annotations) }}{{ nindent 2 . }}{{ end }}
 data:
   {{- range $suffix := list "" "-internals" }}
-  {{- $dashboard := $.Files.Get (printf "dashboards/starling%s.json" $suffix) | fromJson }}
+  {{- $text := $.Files.Get (printf "dashboards/starling%s.json" $suffix) }}
+  {{- /* The files are written for any Prometheus, and select by job and instance. A cluster selects by namespace and pod. */}}
+  {{- range $word, $inCluster := dict "job" "namespace" "Job" "Namespace" "instance" "pod" "Instance" "Pod" }}
+  {{- $text = regexReplaceAll (printf `\b%s\b` $word) $text $inCluster }}
+  {{- end }}
+  {{- $dashboard := fromJson $text }}
   {{- /* Grafana needs unique identifiers, and older versions also unique titles, so each release has its own. */}}
   {{- $_ := set $dashboard "uid" (printf "%s-%s" $dashboard.uid ($release | sha256sum | trunc 16)) }}
   {{- $_ := set $dashboard "title" (printf "%s (%s)" $dashboard.title $release) }}
