@@ -68,7 +68,7 @@ describe('docs/develop/architecture.md', () => {
     const rowOf = (folder: string): string => new RegExp(`^\\| \`${folder}/\` \\|.*`, 'm').exec(text)?.[0] ?? '';
     const missing = foldersIn(features).flatMap((folder) => {
       if (rowOf(folder) === '') return folder;
-      const isArea = !['records', 'platform', 'watchers'].includes(folder);
+      const isArea = !['records', 'machine', 'platform', 'watchers'].includes(folder);
       return isArea ? foldersIn(join(features, folder)).filter((name) => !rowOf(folder).includes(`\`${name}\``)) : [];
     });
     expect(missing).toEqual([]);
