@@ -7,7 +7,7 @@ import type { MessageItem } from '../../services/monitor/src/alerting/notificati
 import * as receivers from '../../services/monitor/src/alerting/notifications/receivers/index.ts';
 import type { ReportEntry } from '../../services/monitor/src/past/reports/entries.ts';
 import { answerOf } from '../../services/monitor/src/past/reports/report.ts';
-import { attentionOf } from '../../ui/src/domain/attention.ts';
+import { attentionOf } from '../../ui/src/monitor/domain/attention.ts';
 import type { NetworkView } from '../../ui/src/domain/network-view.ts';
 import { exampleFindings } from './examples/index.ts';
 import { type Names, now, since, viewOf } from './examples/scene.ts';

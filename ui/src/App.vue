@@ -3,7 +3,7 @@ import { computed, defineAsyncComponent, onErrorCaptured, ref, useTemplateRef, w
 import { groupByIncident } from '@starling/contract';
 import { useEventListener, useTitle } from '@vueuse/core';
 import Notice from './components/Notice.vue';
-import Overview from './components/Overview.vue';
+import Overview from './monitor/components/Overview.vue';
 import StateNotice from './components/StateNotice.vue';
 import Timeline from './components/Timeline.vue';
 import TopBar from './components/TopBar.vue';
@@ -13,13 +13,13 @@ import { provideNetwork } from './stores/network.ts';
 import { usePage } from './stores/page.ts';
 
 const HelpDialog = defineAsyncComponent(() => import('./components/HelpDialog.vue'));
-const ServicePage = defineAsyncComponent(() => import('./components/service/ServicePage.vue'));
+const ServicePage = defineAsyncComponent(() => import('./monitor/components/service/ServicePage.vue'));
 const MachinePage = defineAsyncComponent(() => import('./components/machine/MachinePage.vue'));
-const IncidentList = defineAsyncComponent(() => import('./components/incident/IncidentList.vue'));
-const IncidentPage = defineAsyncComponent(() => import('./components/incident/IncidentPage.vue'));
+const IncidentList = defineAsyncComponent(() => import('./monitor/components/incident/IncidentList.vue'));
+const IncidentPage = defineAsyncComponent(() => import('./monitor/components/incident/IncidentPage.vue'));
 const MetricsPage = defineAsyncComponent(() => import('./components/metrics/MetricsPage.vue'));
 const NetworkPage = defineAsyncComponent(() => import('./components/gossip/NetworkPage.vue'));
-const SettingsPage = defineAsyncComponent(() => import('./components/settings/SettingsPage.vue'));
+const SettingsPage = defineAsyncComponent(() => import('./monitor/components/settings/SettingsPage.vue'));
 
 const page = usePage();
 const network = provideNetwork();

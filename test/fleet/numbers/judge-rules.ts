@@ -1,5 +1,5 @@
 /** Judges the rules and their previews. Both compare each series on its own, so the placement of replicas does not matter. */
-import { firingSpans, isPartial } from '../../../ui/src/domain/alert-preview.ts';
+import { firingSpans, isPartial } from '../../../ui/src/monitor/domain/alert-preview.ts';
 import type { Scrape, Transcript } from './play.ts';
 import { type OracleRule, rules, ruleWindowSeconds } from './questions.ts';
 import type { Period, Story, TrueSeries } from './story.ts';

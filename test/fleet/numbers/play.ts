@@ -1,6 +1,6 @@
 /** Plays a story, and writes down what each door shows. This file judges nothing. */
 import { type ConditionInfo, type HistoryResponse, seriesCsv, type SeriesResponse } from '@starling/contract';
-import { askSingleSeries, seriesCountOf, type SingleSeries } from '../../../ui/src/domain/alert-preview.ts';
+import { askSingleSeries, seriesCountOf, type SingleSeries } from '../../../ui/src/monitor/domain/alert-preview.ts';
 import { Dice } from '../search/dice.ts';
 import { filters, ranges, rules, rulesFile } from './questions.ts';
 import { Stage } from './stage.ts';

@@ -7,7 +7,7 @@ import {
   timeOf,
   type WholeIncident,
 } from '@starling/contract';
-import { attentionOf } from '../../../ui/src/domain/attention.ts';
+import { attentionOf } from '../../../ui/src/monitor/domain/attention.ts';
 import { viewOfSnapshot } from '../../../ui/src/domain/network-view.ts';
 import { nodeOf, snapshotOf } from '../../../ui/src/domain/sample-network.fixture.ts';
 import { runCommand } from '../rig/command-line.ts';

@@ -3,7 +3,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { describeFinding, formatMetric, isReplica, printable } from '@starling/contract';
 import { formatCount, formatSpan } from '../domain/format.ts';
-import { describeMachineSilence } from '../domain/machine-silences.ts';
+import { describeMachineSilence } from '../monitor/domain/machine-silences.ts';
 import { describePorts, summaryOf } from '../domain/machine-summary.ts';
 import { ageSeconds } from '../domain/network-view.ts';
 import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.ts';
@@ -12,7 +12,7 @@ import { useAllValues } from '../stores/all-values.ts';
 import { useMachineSummaries } from '../stores/machine-summaries.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
-import { useSilences } from '../stores/silences.ts';
+import { useSilences } from '../monitor/stores/silences.ts';
 import { sampledOn } from '../stores/steady.ts';
 import NodeRow, { type Gauge } from './NodeRow.vue';
 

@@ -6,7 +6,7 @@ import { defineAsyncComponent, onMounted, ref, useTemplateRef } from 'vue';
 import { fetchSession, signIn, signOut, tokenRequests } from '../api/rest.ts';
 import { signInLinkError } from '../api/sign-in-link.ts';
 
-const SignInSteps = defineAsyncComponent(() => import('./settings/SignInSteps.vue'));
+const SignInSteps = defineAsyncComponent(() => import('./SignInSteps.vue'));
 const dialog = useTemplateRef('dialog');
 const signOutDialog = useTemplateRef('signOutDialog');
 const session = ref<Session | null>(null);

@@ -5,7 +5,7 @@ import { formatSpan } from '../domain/format.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage, type Theme } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
-import IncidentLink from './incident/IncidentLink.vue';
+import IncidentLink from '../monitor/components/incident/IncidentLink.vue';
 import NodeName from './NodeName.vue';
 import PageLink from './PageLink.vue';
 import SignIn from './SignIn.vue';

@@ -1,7 +1,7 @@
 /** What one chart of a machine draws: its lines, the median of the others, the limits of rules, and incidents as bands. */
 import { type Finding, isTimestamp, unixSecondsOf } from '@starling/contract';
 import { isAbsence } from '@starling/monitor/core/findings/finding-kinds';
-import type { DatedIncident } from './logged-incidents.ts';
+import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { type Chart, explains, metricOf } from './machine-charts.ts';
 import { type Series, timesOf, stepValueAt } from './series.ts';
 import type { Period } from './view-history.ts';

@@ -1,7 +1,7 @@
 /** What the overview says about a machine besides its present values: its uptime, its ports and its trends. */
 import { type ExpectationInfo, printable } from '@starling/contract';
 import { formatSpan } from './format.ts';
-import { plainOwnerOf } from './plain-words.ts';
+import { plainOwnerOf } from '../monitor/domain/plain-words.ts';
 
 /** A row has room for this many ports. */
 const maxPorts = 5;

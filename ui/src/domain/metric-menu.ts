@@ -1,5 +1,5 @@
 /** The entries of the menu that chooses the value in the graph and the map. */
-import { hasWords } from './incident-text.ts';
+import { hasWords } from '../monitor/domain/incident-text.ts';
 import { type ShownMetric, usefulMetrics } from './metric-choice.ts';
 
 /** The members describe themselves with these metrics, whose values say nothing. */

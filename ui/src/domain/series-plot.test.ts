@@ -1,6 +1,6 @@
 import type { Change, ListedSeriesMetric, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { changesOfChart } from './chart-changes.ts';
+import { changesOfChart } from '../monitor/domain/chart-changes.ts';
 import { chartsOf } from './machine-charts.ts';
 import { metricOf } from './sample-network.fixture.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Finding, TimelineEvent } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.ts';
-import { type DatedIncident, withPresentFindings } from './logged-incidents.ts';
+import { type DatedIncident, withPresentFindings } from '../monitor/domain/logged-incidents.ts';
 import { viewOfSnapshot } from './network-view.ts';
 import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
 import { timelineEntries } from './timeline-entries.ts';

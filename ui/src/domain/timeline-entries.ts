@@ -4,7 +4,7 @@
  */
 import { describeFinding, printable, type TimelineEvent, titleOf } from '@starling/contract';
 import { formatCount } from './format.ts';
-import type { DatedIncident } from './logged-incidents.ts';
+import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { type DatedEvent, eventSeverity, type Severity, severityRank } from './timeline.ts';
 
 /** One event, or one incident. */

@@ -1,7 +1,7 @@
 /** The ports and the trends of all machines of a small network, for the rows of the table. */
 import { computed, type ComputedRef } from 'vue';
 import type { ExpectationInfo } from '@starling/contract';
-import { fetchExpectations } from '../api/expectations.ts';
+import { fetchExpectations } from '../monitor/api/expectations.ts';
 import { fetchHistory, isNotFound } from '../api/rest.ts';
 import { type Trend, trendOf } from '../domain/machine-summary.ts';
 import { maxOverviewNodes, type VitalName } from '../domain/vitals.ts';

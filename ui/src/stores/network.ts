@@ -21,7 +21,7 @@ import { withOtherSides } from '@starling/monitor/members/links/other-sides';
 import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
 import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.ts';
 import { openStream, type Stream } from '../api/stream.ts';
-import { attentionOf, type AttentionItem } from '../domain/attention.ts';
+import { attentionOf, type AttentionItem } from '../monitor/domain/attention.ts';
 import { connectionStatus, type ConnectionStatus, type StreamState } from '../domain/connection-status.ts';
 import { describeFailures } from '../domain/failed-requests.ts';
 import { formatSpan } from '../domain/format.ts';
@@ -35,7 +35,7 @@ import {
   type NetworkView,
   type ShownNode,
 } from '../domain/network-view.ts';
-import type { DatedIncident } from '../domain/logged-incidents.ts';
+import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { usefulLabels } from '../domain/node-groups.ts';
 import { matcher } from '../domain/node-rows.ts';
 import { stateText } from '../domain/node-state.ts';
@@ -46,7 +46,7 @@ import { ViewHistory } from '../domain/view-history.ts';
 import { pageTimeMs, useClock } from './clock.ts';
 import { useColourMetric, type ColourMetric } from './colour-metric.ts';
 import { useFailedRequests } from './failed-requests.ts';
-import { useEvents, useIncidentLog } from './incident-log.ts';
+import { useEvents, useIncidentLog } from '../monitor/stores/incident-log.ts';
 import { usePage } from './page.ts';
 import { usePoll } from './poll.ts';
 import { useRequest } from './request.ts';

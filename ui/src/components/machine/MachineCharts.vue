@@ -10,7 +10,7 @@ import {
   isEmptyFileSystem,
   type PlotContent,
 } from '../../domain/chart-content.ts';
-import type { DatedIncident } from '../../domain/logged-incidents.ts';
+import type { DatedIncident } from '../../monitor/domain/logged-incidents.ts';
 import { type Chart, chartsOf, explains, metricOf } from '../../domain/machine-charts.ts';
 import { capacityOf } from '../../domain/machine-facts.ts';
 import { type KnownNode, selectorOfNode } from '../../domain/network-view.ts';
@@ -18,13 +18,13 @@ import { isDown } from '../../domain/node-state.ts';
 import { chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.ts';
 import { useChartWindow } from '../../stores/chart-window.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
-import { useMachineChanges } from '../../stores/machine-changes.ts';
+import { useMachineChanges } from '../../monitor/stores/machine-changes.ts';
 import { isBeyondSamples, useMachineHistory, useMedians } from '../../stores/machine-history.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { NodeDetails } from '../../stores/node-detail.ts';
 import { usePage } from '../../stores/page.ts';
 import RangeBar from '../metrics/RangeBar.vue';
-import UsageCharts from '../metrics/UsageCharts.vue';
+import UsageCharts from '../../monitor/components/metrics/UsageCharts.vue';
 import ChangeList from './ChangeList.vue';
 import MachineChart from './MachineChart.vue';
 

@@ -11,17 +11,17 @@ import {
   threeDigits,
   type Quantity,
 } from '../../domain/format.ts';
-import type { DatedIncident } from '../../domain/logged-incidents.ts';
+import type { DatedIncident } from '../../monitor/domain/logged-incidents.ts';
 import { type KnownNode, routeLabel, sendingText } from '../../domain/network-view.ts';
 import { absenceDescriptions, absenceReason } from '../../domain/node-state.ts';
 import { markOfText } from '../../domain/proof-text.ts';
 import { useChosenProof } from '../../stores/chosen-proof.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { NodeDetails } from '../../stores/node-detail.ts';
-import IncidentLink from '../incident/IncidentLink.vue';
+import IncidentLink from '../../monitor/components/incident/IncidentLink.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import FactList, { type Fact } from './FactList.vue';
-import MachineExpectations from './MachineExpectations.vue';
+import MachineExpectations from '../../monitor/components/machine/MachineExpectations.vue';
 import MetricList from './MetricList.vue';
 
 const props = defineProps<{ known: KnownNode; details: NodeDetails; incidents: readonly DatedIncident[] }>();

@@ -2,10 +2,10 @@
 /** The page "Metrics": one chart of any metric. The address of the page holds everything that the user has chosen. */
 import { computed, defineAsyncComponent, onMounted, ref, shallowRef, useTemplateRef } from 'vue';
 import { isAgeOfTimestamp, printable, type SeriesResponse } from '@starling/contract';
-import type { AlertPreview } from '../../domain/alert-preview.ts';
-import { changesOfChart, siteOfChart, ticksOf } from '../../domain/chart-changes.ts';
+import type { AlertPreview } from '../../monitor/domain/alert-preview.ts';
+import { changesOfChart, siteOfChart, ticksOf } from '../../monitor/domain/chart-changes.ts';
 import type { PlotTick } from '../../domain/chart-content.ts';
-import type { AlertDraft } from '../../domain/rule-form.ts';
+import type { AlertDraft } from '../../monitor/domain/rule-form.ts';
 import {
   addressOfQuestion,
   checkDuration,
@@ -13,19 +13,19 @@ import {
   serviceCpu,
   serviceMemory,
 } from '../../domain/series-question.ts';
-import { useRecentChanges } from '../../stores/changes.ts';
+import { useRecentChanges } from '../../monitor/stores/changes.ts';
 import { useChartWindow } from '../../stores/chart-window.ts';
 import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import { useMetricList } from '../../stores/series.ts';
-import { useServicePast } from '../../stores/service-past.ts';
+import { useServicePast } from '../../monitor/stores/service-past.ts';
 import ChartActions from './ChartActions.vue';
 import MetricLink from './MetricLink.vue';
 import QuestionMenus from './QuestionMenus.vue';
 import RangeBar from './RangeBar.vue';
 import SeriesChart from './SeriesChart.vue';
 
-const AlertMe = defineAsyncComponent(() => import('./AlertMe.vue'));
+const AlertMe = defineAsyncComponent(() => import('../../monitor/components/metrics/AlertMe.vue'));
 
 const machineCpu = 'system.cpu.utilization';
 const shortcutTitles: Readonly<Record<string, string>> = {

@@ -1,0 +1,30 @@
+<script setup lang="ts">
+/** Asks for a name and a text, and then adds the note to the report of an incident. */
+import { maxNoteBytes } from '@starling/contract';
+import { useSessionStorage } from '@vueuse/core';
+import { addIncidentNote } from '../../../api/rest.ts';
+import { usePage } from '../../../stores/page.ts';
+import LimitedText from '../LimitedText.vue';
+import PersonDialog from '../PersonDialog.vue';
+
+const props = defineProps<{ incident: string }>();
+const emit = defineEmits<{ added: [] }>();
+const page = usePage();
+/** The draft outlasts the dialog, and the reload at the end of a session. */
+const text = useSessionStorage(`starling.note:${props.incident}`, '', { writeDefaults: false, flush: 'sync' });
+
+async function send(): Promise<void> {
+  await addIncidentNote(props.incident, text.value, page.from);
+  text.value = '';
+  emit('added');
+}
+</script>
+
+<template>
+  <PersonDialog title="Add a note" submit-text="Save note" is-name-required :send="send">
+    <template #above>
+      <LimitedText v-model="text" label="Note" :rows="4" :limit="maxNoteBytes" unit="bytes" required />
+    </template>
+    <p class="secondary">Everybody who opens the report can read the note. You can withdraw it later.</p>
+  </PersonDialog>
+</template>

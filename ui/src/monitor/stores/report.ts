@@ -1,0 +1,50 @@
+/** The report of one incident, from the node whose view is shown. */
+import {
+  apiRoutes,
+  compileValidator,
+  type Finding,
+  type IncidentInfo,
+  type IncidentReportResponse,
+} from '@starling/contract';
+import { ref } from 'vue';
+import { fetchIncident, fetchIncidentReport, GatewayApiError, isNotFound } from '../../api/rest.ts';
+import { type Dated, dated } from './incidents.ts';
+import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
+import { type Poll, usePoll } from '../../stores/poll.ts';
+
+export interface ShownReport extends Dated<IncidentReportResponse> {
+  /** The entries of the incident log, which the buttons and the charts of a machine need. */
+  readonly cause: IncidentInfo;
+  readonly victims: readonly Finding[];
+}
+
+const intervalMs = 10_000;
+const isIncident = compileValidator(apiRoutes.getIncident.response);
+const isReport = compileValidator(apiRoutes.getIncidentReport.response);
+
+export function useReport(id: string): Poll<ShownReport> & { readonly refresh: () => void } {
+  const page = usePage();
+  const network = useNetwork();
+  const refreshes = ref(0);
+  const poll = usePoll<ShownReport>({
+    // An acknowledgement should appear in the report at once.
+    wanted: () =>
+      `${refreshes.value} ${network.presentFindings.value.filter(({ acknowledged }) => acknowledged).length}`,
+    intervalMs: () => intervalMs,
+    request: async () => {
+      const logged = dated(await fetchIncident(id, page.from).catch(explainUnknown), isIncident);
+      return {
+        ...dated(await fetchIncidentReport(id, page.from), isReport),
+        cause: logged.whole?.cause ?? logged.incident,
+        victims: logged.whole?.affected.map(({ finding }) => finding) ?? [],
+      };
+    },
+  });
+  return { ...poll, refresh: () => void refreshes.value++ };
+}
+
+function explainUnknown(error: unknown): never {
+  if (!isNotFound(error)) throw error;
+  throw new GatewayApiError('This node does not know this incident. Choose another node in the top bar.');
+}
