@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { requireBuild } from '../scripts/build.ts';
 import { fail, requirePackages, root } from '../scripts/setup.ts';
-import { lastRelease } from './bench/last-release.mjs';
+import { commits, lastRelease } from './processes/compatibility/releases.ts';
 import { isExpectedSkip, type Stage, stages } from './stages.ts';
 import { type GroupOptions, runInGroup } from './support/process-group.ts';
 import { Tally } from './support/tally.ts';
@@ -105,7 +105,7 @@ async function runOnCluster(stage: Stage, clusterOptions: readonly string[], opt
     return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (docs/develop/cluster-tests.md)');
   if (needsOwnCluster && isClusterGiven) return tally.skip(name, 'only STARLING_TEST_CLUSTER can make its cluster');
   try {
-    await runSteps(stage, openCluster(clusterOptions, needsLastRelease ? lastRelease.commit : undefined), options);
+    await runSteps(stage, openCluster(clusterOptions, needsLastRelease ? commits[lastRelease] : undefined), options);
   } catch (error) {
     tally.fail(`${name}: ${error instanceof Error ? error.message : String(error)}`);
   } finally {

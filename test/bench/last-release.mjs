@@ -1,36 +1,21 @@
-/** Builds the last release as this checkout is built, and runs parts of that release's own benchmark. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+/** Runs parts of the last release's own benchmark. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { fail, root } from '../../scripts/setup.ts';
-
-export const lastRelease = { version: '0.9.0', commit: '0ea8dc8e' };
-
-const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'starling-releases');
-// A build contains V8's code cache, which only the same version of Node.js accepts.
-const folder = join(cache, `${lastRelease.commit}-bench-${process.version}`);
+import { fail } from '../../scripts/setup.ts';
+import { released, releaseFolder, setup } from '../processes/compatibility/released-build.ts';
+import { isInHistory, lastRelease } from '../processes/compatibility/releases.ts';
 
 /**
  * Builds the release unless it is in the cache, and returns the path of its node's bundle.
  * @returns {string}
  */
 export function buildLastRelease() {
-  const program = join(folder, 'services/node/dist/bundle.js');
-  const marker = join(folder, 'built');
-  if (existsSync(marker)) return program;
-  const archive = spawnSync('git', ['archive', lastRelease.commit], { cwd: root, maxBuffer: 2 ** 28 });
-  if (archive.status !== 0)
-    fail(`The git history lacks release ${lastRelease.version}. Run git fetch --unshallow, or add --no-baseline.`);
-  process.stdout.write(`Building release ${lastRelease.version} in ${folder} ...\n`);
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  execFileSync('tar', ['-x', '-C', folder], { input: archive.stdout });
-  const build = `import * as setup from './services/cli/setup.mjs'; setup.requirePackages(); setup.requireBuild();`;
-  execFileSync(process.execPath, ['--input-type=module', '--eval', build], { cwd: folder, stdio: 'inherit' });
-  writeFileSync(marker, '');
-  return program;
+  if (!isInHistory(lastRelease))
+    fail(`The git history lacks release ${lastRelease}. Run git fetch --unshallow, or add --no-baseline.`);
+  setup();
+  return released.node;
 }
 
 /**
@@ -40,14 +25,14 @@ export function buildLastRelease() {
  * @returns {Promise<import('./verdict.mjs').Figure[]>}
  */
 export async function measureLastRelease(part, { minutes, machines }) {
-  const { parts } = await import(pathToFileURL(join(folder, 'test/bench/parts.mjs')).href);
+  const { parts } = await import(pathToFileURL(join(releaseFolder, 'test/bench/parts.mjs')).href);
   if (!parts.includes(part)) return [];
-  const file = join(folder, `figures-${process.pid}.json`);
+  const file = join(releaseFolder, `figures-${process.pid}.json`);
   const flags = [`--only=${part}`, `--minutes=${minutes}`, `--machines=${machines}`, `--json=${file}`];
   // The release would otherwise measure its own predecessor.
   flags.push('--no-baseline');
   execFileSync(process.execPath, ['test/bench/run.mjs', ...flags], {
-    cwd: folder,
+    cwd: releaseFolder,
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const { figures } = JSON.parse(readFileSync(file, 'utf8'));

@@ -15,7 +15,8 @@ import { parseArgs } from 'node:util';
 import { requireBuild } from '../../scripts/build.ts';
 import { buildCodeCache } from '../../scripts/code-cache.ts';
 import { fail, requirePackages, root } from '../../scripts/setup.ts';
-import { buildLastRelease, lastRelease, measureLastRelease } from './last-release.mjs';
+import { lastRelease } from '../processes/compatibility/releases.ts';
+import { buildLastRelease, measureLastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
 import { comparisons } from './peers/figures.mjs';
 import { describeFigure, isRegression } from './verdict.mjs';
@@ -46,7 +47,7 @@ const over = figures.filter(({ value, atMost }) => value > atMost).length;
 const compared = figures.filter(({ baseline }) => baseline !== undefined).length;
 const worse = figures.filter(isRegression).length;
 process.stdout.write(`\n${figures.length} figures, ${over} over their limit\n`);
-if (hasBaseline) process.stdout.write(`${compared} compared with release ${lastRelease.version}, ${worse} worse\n`);
+if (hasBaseline) process.stdout.write(`${compared} compared with release ${lastRelease}, ${worse} worse\n`);
 if (json !== undefined) writeFileSync(json, `${JSON.stringify({ machine, figures }, null, 2)}\n`);
 // The figures of a quick run mean nothing, so they cannot fail the run.
 process.exit(worse === 0 || partOptions.quick ? 0 : 1);

@@ -1,14 +1,8 @@
 /** `npm run bench` judges its figures rightly, and every part loads. parts.long.test.ts runs the parts. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { commits, lastRelease as version } from '../processes/compatibility/releases.ts';
-import { lastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
 import { describeFigure, isRegression } from './verdict.mjs';
-
-it('the baseline is the last release', () => {
-  expect(lastRelease).toEqual({ version, commit: commits[version] });
-});
 
 it.each([
   [2.5, 2, 'OVER  CPU: 2.5 % (at most 1, missed by 1.5, last release 2)'],

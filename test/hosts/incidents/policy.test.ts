@@ -23,7 +23,7 @@ async function prepare(host: Host): Promise<void> {
 it.skipIf(!canMakeNamespaces || !isInHistory(lastRelease))(
   'a changed rule holds behind a relay of the last release, after a restart of all nodes, and on a host that joins later',
   async ({ annotate }) => {
-    await buildRelease();
+    buildRelease();
     const { fleet, apply } = await startPolicyFleet({ hosts: 6, senders: [], prepare });
     const otherPeers = async () =>
       (await fleet.get<PeersResponse>('/v1/peers', fleet.host(6)))?.peers.filter(({ name }) => name !== 'host-5');

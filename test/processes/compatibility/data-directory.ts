@@ -40,7 +40,6 @@ export async function recordHour(dataDir: string): Promise<void> {
     predecessor: () => null,
     version: lastRelease,
     nodeCount: () => 1,
-    oldNodes: () => [],
     publish: () => undefined,
     phase: 0,
   });

@@ -16,7 +16,7 @@ import { lastRelease, root, skipReason } from './releases.ts';
 import { type RunningNode, Site } from './site.ts';
 
 const bundle = pathToFileURL(join(root, 'services', 'network', 'dist', 'bundle.js')).href;
-const releasedBundle = pathToFileURL(join(releaseFolder, 'services', 'node', 'dist', 'library', 'index.js')).href;
+const releasedBundle = pathToFileURL(join(releaseFolder, 'services', 'network', 'dist', 'bundle.js')).href;
 const poll = { timeout: deadlineMs, interval: 100 };
 const keys = Array.from({ length: 1_000 }, (_, index) => `key-${index}`);
 

@@ -38,7 +38,7 @@ it.each(releasedVectors)('a $name record of $release keeps its number, its value
 });
 
 it('a stored machines record with the list of ended incidents keeps its machines', () => {
-  const { payload, value } = vectorsOf(lastRelease).find(
+  const { payload, value } = vectorsOf('0.9.0').find(
     (vector) => vector.name === 'machines' && isRetired(vector),
   ) as Vector;
   const decoded = recordKinds.find(({ name }) => name === 'machines')?.decode(Buffer.from(payload, 'hex'));
@@ -49,9 +49,8 @@ describe.skipIf(skipReason !== '')(`${lastRelease}${skipReason}`, () => {
   const releasedKinds = recordKinds.filter(({ number }) => releasedVectors.some(({ kind }) => kind === number));
 
   it.each(releasedKinds)("decodes today's examples of $name", async (kind) => {
-    const module = await importReleased<Record<string, RecordKind>>('record-kinds');
-    // The module is also a chunk of the node's bundle, and so exports more than the kinds.
-    const released = Object.values(module).find((value) => value?.number === kind.number && 'decode' in value);
+    const module = await importReleased<{ recordKinds: readonly RecordKind[] }>('record-kind-list');
+    const released = module.recordKinds.find(({ number }) => number === kind.number);
     for (const example of kind.examples) expect(released?.decode(kind.encode(example)) ?? null).not.toBeNull();
   });
 });

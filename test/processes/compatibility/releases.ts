@@ -28,7 +28,7 @@ export type Release = keyof typeof commits;
 
 export const releases = Object.keys(commits) as Release[];
 /** The release whose programs work with today's. Of earlier releases, only the stored files must open. */
-export const lastRelease = '0.9.0' satisfies Release;
+export const lastRelease = '0.10.0' satisfies Release;
 
 /** Returns false in a shallow clone and in a copy without `.git`. */
 export function isInHistory(release: Release): boolean {

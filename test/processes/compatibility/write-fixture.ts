@@ -12,7 +12,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { saveCertificate } from '../../../services/network/src/certificates/saved-certificate.ts';
 import { recordHour } from './data-directory.ts';
 import { deadlineMs } from './programs.ts';
-import { type Programs, released, releaseFolder } from './released-build.ts';
+import { importReleased, type Programs, released, releaseFolder } from './released-build.ts';
 import { lastRelease } from './releases.ts';
 import { type RunningNode, type SeriesFact, Site, type SiteFacts } from './site.ts';
 import { declaredDataFiles, filesIn, fixtures, packSeriesFiles, packSpareFiles } from './stored-files.ts';
@@ -139,10 +139,7 @@ async function askForSeries(site: Site, programs: Programs, time: string): Promi
 
 /** Only a pod writes `certificate.json`, so the function that writes the file is called here with the host's certificate. */
 async function saveRequestedCertificate(site: Site): Promise<void> {
-  const sources = join(releaseFolder, 'services', 'node', 'src');
-  const module = (await import(join(sources, 'certificates', 'saved-certificate.ts'))) as {
-    saveCertificate: typeof saveCertificate;
-  };
+  const module = await importReleased<{ saveCertificate: typeof saveCertificate }>('saved-certificate');
   const read = (name: string): string => readFileSync(site.file('web-1', 'certificate', name), 'utf8');
   const file = {
     read: async () => null,
