@@ -51,7 +51,6 @@ function reference(): string {
       all.map(({ name, group, summary }) => [`[${name}](#starling-${name})`, group, summary]),
     ),
     ...all.flatMap((command) => sectionsOf(command)),
-    'The commands below `demo` also work without that word, and `starling cluster` is `starling demo --without-shop`.',
     '## Exit codes',
     table(['Code', 'Meaning'], Object.entries(exitCodeMeanings)),
     '`starling node` and `starling gateway` end with the exit codes of the servers, such as 78 for an invalid setting.',

@@ -96,7 +96,7 @@ for (const [placement, counts] of Object.entries(placements)) {
   story(
     `three replicas ${placement} that report one queue are not added up, and send one message`,
     { machines, policy: parse(policy) as object },
-    async ({ fleet, starling, expectMessages }) => {
+    async ({ fleet, expectMessages }) => {
       for (let running = 1; running < (counts[0] ?? 0); running++) engines[0]?.addReplica('web');
       await fleet.run('3m');
       const lastValues = async (query: Record<string, string>) => {
@@ -107,8 +107,6 @@ for (const [placement, counts] of Object.entries(placements)) {
       expect(await lastValues({ by: 'machine,labels' })).toEqual([60, 60, 60]);
       expect(await lastValues({ by: 'service', combine: 'sum' })).toEqual([180]);
       expect(fleet.takeTexts()).toEqual([]);
-      const named = /rule queue-long on host-1.*not their sum/.test((await starling('doctor')).output);
-      expect(named).toBe(counts[0] === 3);
 
       // The machines scrape at different times.
       const changeLength = async (length: number): Promise<void> => {

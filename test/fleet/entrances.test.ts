@@ -284,7 +284,7 @@ describe('on hosts', () => {
     await expectTexts(fleet, '3m', /^Critical: the site web-1:80 is down: HTTP status 503/);
   });
 
-  it('a host whose entrances.json says isNewInstallation: false tells of a failing site, and stores true for 0.9.0', async () => {
+  it('a host whose entrances.json says isNewInstallation: false tells of a failing site, and keeps the field for a rollback', async () => {
     const fleet = await startSite(notifying);
     const { node } = fleet.machine('web-1');
     const storedText = (): string => node.storedFiles.get('entrances.json') ?? '';

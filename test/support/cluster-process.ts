@@ -39,7 +39,7 @@ export interface ClusterProcess {
 export async function startCluster(options: {
   readonly nodes: number;
   readonly ratio: number;
-  /** The command that starts the cluster, if that is not `cluster`. */
+  /** The command that starts the cluster, if that is not `demo`. */
   readonly command?: readonly string[];
   /** Where the nodes notify people. */
   readonly notify?: string;
@@ -55,14 +55,14 @@ export async function startCluster(options: {
     rules,
     options.isDemo === true ? JSON.stringify({ ...JSON.parse(noRules), 'port-closed': undefined }) : noRules,
   );
-  const { nodes, ratio, notify = '', command = ['cluster'], sampleInterval = '1s' } = options;
+  const { nodes, ratio, notify = '', command = ['demo'], sampleInterval = '1s' } = options;
   const given = { nodes, ratio, port, rules, ...(notify !== '' && { notify }), 'sample-interval': sampleInterval };
   const child = spawn(
     process.execPath,
     [
       program,
       ...command,
-      ...(options.isDemo === true ? ['--demo'] : []),
+      ...(options.isDemo === true ? [] : ['--without-shop']),
       ...Object.entries(given).map(([name, value]) => `--${name}=${value}`),
     ],
     { env: environment, stdio: ['ignore', 'pipe', 'pipe'] },

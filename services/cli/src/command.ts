@@ -49,7 +49,7 @@ export type Values<A extends Arguments, F extends Flags> = {
 
 export interface Command<A extends Arguments = Arguments, F extends Flags = Flags> {
   readonly name: string;
-  /** An `Unlisted` command is a released spelling or a step of compose.yaml, which the help omits. */
+  /** An `Unlisted` command is a subcommand, or a step of compose.yaml. The overview of the help omits it. */
   readonly group: (typeof commandGroups)[number] | 'Unlisted';
   /** One line for the list of commands, in lower case and without a full stop. */
   readonly summary: string;

@@ -18,20 +18,10 @@ it('the help leads with the commands of daily use', () => {
   );
 });
 
-it('the help names every command, except the steps of compose.yaml and the spellings that moved below "demo"', () => {
+it('the help names every command, except the steps of compose.yaml', () => {
   const isNamed = (name: string) => new RegExp(`^  ${name} |^\\w+: .* ${name}\\b`, 'm').test(overview);
   const omitted = Object.values(listedCommands).flatMap(({ name }) => (isNamed(name) ? [] : name));
-  expect(omitted.sort()).toEqual([
-    'add',
-    'cluster',
-    'compose-editor',
-    'compose-setup',
-    'kill',
-    'pause',
-    'resume',
-    'start',
-    'stop',
-  ]);
+  expect(omitted.sort()).toEqual(['compose-editor', 'compose-setup']);
 });
 
 it('every listed command with a result has --json', () => {

@@ -213,13 +213,6 @@ const table = {
     text: 'too many hosts behind routers depend on one node',
     remedy: 'Invite another machine with a public address, and add it with `starling seeds` (docs/operate/routers.md).',
   },
-  // Only nodes of 0.9.0 publish this gap.
-  'open-web-ui': {
-    class: 'obstacle',
-    text: 'every pod can use the web UI without a token',
-    remedy:
-      'Set `ui.token.secret.name` or `ui.access=port-forward` in the chart. Until then, any pod can read all values and silence alerts.',
-  },
   'chart-value': {
     class: 'accepted',
     text: 'a value of the Helm chart leaves it out',
@@ -269,11 +262,11 @@ const table = {
     text: 'the page lacks a metric that starling.metrics names',
     remedy: 'Check the name in `starling.metrics`. Some programs create a metric only with its first event.',
   },
+  // Only nodes of 0.10.0 publish this gap. Without the row, their gap would count as open.
   'replica-sum': {
     class: 'accepted',
     text: 'the rule evaluates each replica, and not their sum',
-    remedy:
-      'Make sure that the threshold fits one replica (docs/alert/rules.md). Up to release 0.9.0, a rule saw the replicas of a machine together.',
+    remedy: 'Make sure that the threshold fits one replica (docs/alert/rules.md).',
   },
   'not-expected': {
     class: 'accepted',

@@ -27,6 +27,6 @@ export const idempotencyKeyHeader = 'idempotency-key';
 
 /**
  * With this header, a request for series returns within half a second, and names the machines that may still answer as
- * `pending`. The same request without the header then gets their answers. Unlike a parameter, a node of 0.9.0 ignores it.
+ * `pending`. The same request without the header then gets their answers.
  */
 export const earlyAnswerHeader = 'starling-early-answer';

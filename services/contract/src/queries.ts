@@ -6,8 +6,6 @@ const time = (description: string) =>
   }) as const;
 
 export const queries = {
-  /** Programs that follow the manual of 0.9.0 send this parameter, and an unknown parameter is an error. */
-  deprecated: { deprecated: { type: 'string', description: 'Has no effect' } },
   nodes: { at: time('The state at a moment of the last day, with the main metrics') },
   /** The query of both history routes: for one node, and for all nodes. */
   history: {

@@ -17,7 +17,6 @@ export const apiRoutes = {
     method: 'GET',
     path: paths.self,
     summary: 'This node, and a summary of its view',
-    query: queries.deprecated,
     response: schemas.selfResponse,
   },
   listFindings: {
@@ -30,7 +29,7 @@ export const apiRoutes = {
     method: 'GET',
     path: paths.nodes,
     summary: 'All nodes, as this node sees them, or as they were at a past moment',
-    query: { ...queries.nodes, ...queries.deprecated },
+    query: queries.nodes,
     response: schemas.nodesResponse,
   },
   getNode: {
@@ -38,7 +37,6 @@ export const apiRoutes = {
     path: paths.node(':id'),
     summary: 'One node with all details',
     params: nodeParameter,
-    query: queries.deprecated,
     response: schemas.nodeResponse,
   },
   getNodeRecord: {

@@ -1,5 +1,5 @@
 /**
- * The only decoder of the names that nodes publish for units and for the owners of ports. Nodes of 0.9.0 compare these
+ * The only decoder of the names that nodes publish for units and for the owners of ports. Nodes of 0.10.0 compare these
  * names byte by byte, so the names stay the identity in records and in the API, and logic asks this file for their parts.
  */
 

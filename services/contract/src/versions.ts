@@ -24,7 +24,7 @@ export function groupByVersion(nodes: readonly Pick<NodeSummary, 'name' | 'state
     .sort((a, b) => compareNumerically(b.version, a.version));
 }
 
-/** Returns `Versions are mixed: 0.10.0 on 8 machines; 0.9.0 on web-1 and web-2.`, or null unless the versions differ. */
+/** Returns `Versions are mixed: 0.11.0 on 8 machines; 0.10.0 on web-1 and web-2.`, or null unless the versions differ. */
 export function describeMixedVersions(
   groups: readonly VersionGroup[],
   members: readonly Labelled[] = [],

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import fastifyCompress from '@fastify/compress';
 import fastifyStatic from '@fastify/static';
-import { type GatewayStatus, type TrustResponse, paths, queries } from '@starling/contract';
+import { type GatewayStatus, type TrustResponse, paths } from '@starling/contract';
 import type { HostPort, Log } from '@starling/runtime';
 import { addStreamRoute, createHttpApp, listen, webSocketCloseCodes } from '@starling/http';
 import { ipPrefixesOf, selectVictim } from '@starling/runtime/connections';
@@ -184,7 +184,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   addProxy(app, selectedBy, failover, personOf);
   addPolicyEdits(app, editorPath, (request) => selectedBy(request) ?? failover.shown);
   addStreamRoute(httpApp, {
-    query: { ...querystring.properties, ...queries.deprecated },
+    query: querystring.properties,
     validate: selectedBy,
     accept: (socket, resume, request) => {
       const relay = relayOf(request);

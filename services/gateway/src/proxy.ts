@@ -40,7 +40,6 @@ export function addProxy(
   const forward = async (request: FastifyRequest, pathOnly: string, reply: FastifyReply) => {
     const query = new URLSearchParams(request.query as Readonly<Record<string, string>>);
     query.delete('target');
-    query.delete('deprecated');
     const path = query.size === 0 ? pathOnly : `${pathOnly}?${query.toString()}`;
     const selected = selectedBy(request);
     const method = request.method === 'POST' ? 'POST' : 'GET';

@@ -145,8 +145,7 @@ const ignoredVariables = /^STARLING_(?:TEST_|GATEWAY_LOGIN_FILE$)/;
 const missingTokenError =
   'STARLING_GATEWAY_LISTEN or STARLING_GATEWAY_ALLOWED_HOSTS lets other machines reach the web UI, so it needs a token. ' +
   'Set STARLING_GATEWAY_TOKEN_FILE to a file with the output of "openssl rand -hex 32". ' +
-  'If your own login guards the web UI, set STARLING_GATEWAY_TOKEN_SCOPE=none instead. ' +
-  'See "Required actions" of 0.10.0 in CHANGELOG.md';
+  'If your own login guards the web UI, set STARLING_GATEWAY_TOKEN_SCOPE=none instead';
 
 /** @throws SettingsError */
 export function readGatewaySettings(

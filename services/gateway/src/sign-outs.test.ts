@@ -63,7 +63,6 @@ it('a stream ends when its session expires', async () => {
 
 it.each([
   ['is down', () => Promise.all([rig.node.kill(), rig.other.kill()]), 'here: nothing listens'],
-  ['has no such route', () => (rig.node.status = 404), 'here stores no sign-outs before it is upgraded'],
   ['rejects it', () => (rig.node.status = 409), 'words of the node'],
 ])('a sign-out holds at this gateway, and warns, if the node %s', async (_what, breakNode, reason) => {
   const headers = browserSession('a1');
@@ -74,17 +73,12 @@ it.each([
 
 it.each([
   ['is down', () => rig.node.kill()],
-  ['has no such route', () => (rig.node.status = 404)],
+  ['answers with an error', () => (rig.node.status = 500)],
   ['is catching up', () => (rig.node.isCatchingUp = true)],
 ])('a new gateway learns of a sign-out from another target, if its node %s', async (_what, breakNode) => {
   rig.other.signOuts.push('a1');
   await breakNode();
   expect(await statusWith(browserSession('a1'))).toBe(401);
-});
-
-it('a session works with nodes of 0.9.0, which have no list of sign-outs', async () => {
-  rig.node.status = rig.other.status = 404;
-  expect((await rig.request(paths.gateway, { headers: browserSession('a1') })).status).toBe(200);
 });
 
 it('a session opens no stream while no node can say whether the session has ended', async () => {

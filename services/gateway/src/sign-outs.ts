@@ -22,7 +22,7 @@ export interface SignOutsOptions {
   readonly random: () => number;
 }
 
-/** `partial`: the node is still catching up, or is a node of 0.9.0, which has no list. */
+/** `partial`: the node is still catching up. */
 type Answer = 'complete' | 'partial' | 'none';
 
 export class SignOuts {
@@ -66,7 +66,6 @@ export class SignOuts {
       const answer = await shown.request(`${apiRoutes.addSignOut.path}?${query.toString()}`, 'POST');
       const { detail } = (await json(answer)) as Partial<Problem>;
       if (answer.statusCode === 200) return null;
-      if (answer.statusCode === 404) return `${shown.name} stores no sign-outs before it is upgraded to 0.10.0.`;
       return detail ?? `${shown.name} answered with status ${answer.statusCode}.`;
     } catch (error) {
       return `${shown.name}: ${connectionErrorReason(error as Error)}`;
@@ -114,7 +113,7 @@ export class SignOuts {
 
   async #ask(target: Target, timeoutMs: number): Promise<Answer> {
     const answer = await target.read(apiRoutes.listSignOuts.path, timeoutMs);
-    if (!isSignOutsResponse(answer)) return (answer as Partial<Problem> | null)?.status === 404 ? 'partial' : 'none';
+    if (!isSignOutsResponse(answer)) return 'none';
     const { asOf, signOuts } = answer as SignOutsResponse;
     this.#note(signOuts.map(({ session }) => session).filter((id) => id.length <= maxIdLength));
     return asOf.catchingUpSince === undefined ? 'complete' : 'partial';

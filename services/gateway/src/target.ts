@@ -22,9 +22,6 @@ import type { TargetSettings } from './target-list.ts';
 
 const isSelfResponse = compileValidator(schemas.selfResponse);
 
-/** Without this header, a node of 0.9.0 adds its deprecated fields. */
-const plainHeaders = { prefer: 'return=minimal' } as const;
-
 /** For what the gateway asks of its own accord. Without this header, each asked node would request live samples. */
 const healthCheckHeaders = { [healthCheckHeader]: 'true' } as const;
 
@@ -144,13 +141,8 @@ export class Target {
       const request = https.request(url, {
         method,
         agent: this.#requestAgent,
-        // Without a user agent, a node of 0.9.0 answers in its deprecated format.
-        headers: {
-          accept: 'application/json',
-          'user-agent': 'starling-gateway',
-          ...plainHeaders,
-          ...headers,
-        },
+        // A node tells its readers apart by their user agent.
+        headers: { accept: 'application/json', 'user-agent': 'starling-gateway', ...headers },
       });
       request.on('close', place.leave);
       signal?.addEventListener('abort', () => request.destroy(new Error('its machine accepts no connection')));
@@ -197,7 +189,6 @@ export class Target {
     if (resume !== null) url.searchParams.set('resume', resume);
     const stream = new WebSocket(url, {
       agent: this.#streamAgent,
-      headers: plainHeaders,
       handshakeTimeout: gatewayLimits.streamOpenTimeoutMs,
       maxPayload: gatewayLimits.maxUpstreamMessageBytes,
       perMessageDeflate: false,

@@ -389,7 +389,7 @@ export const limits = {
   allowanceBurstMs: 8_000,
   /** A program is reported once it has pushed against its limit for this time. */
   overBudgetMs: 10_000,
-  /** Minimum time between two bundles with events or changed values. A relay of 0.9.0 keeps only the newest of 10 ms. */
+  /** Minimum time between two bundles with events or changed values. A relay may keep only the newest of 10 ms. */
   minTurnIntervalMs: 20,
   /** Maximum total size of the events and changed values that wait for one peer. */
   maxProgramQueueBytes: 1_048_576,

@@ -16,7 +16,6 @@ import { decodeMessage, encodeMessage } from './format/codec.ts';
 import type { DigestEntry } from './format/message.ts';
 import type { SubmittedRecord } from './input.ts';
 import { limits } from './limits.ts';
-import { hashRecord } from './state/origin.ts';
 
 const peer = toyKey(15, 1);
 const other = toyKey(15, 2);
@@ -55,19 +54,7 @@ describe('capabilities', () => {
     rig.feed({ type: 'sampled', values: [1] });
     expect(decodeCapabilities(ownBundles(rig)[0]?.bundle.payload(kinds.capabilities) ?? new Uint8Array())).toEqual({
       kinds: [0, 1, 2, 3, 5, 7, 10, 11, 12, 40, 202],
-      names: [
-        'holds-bundles',
-        'keeps-absent',
-        'live',
-        'named-diallers',
-        'obeys-silences',
-        'present-first',
-        'rests',
-        'skips-unknown',
-        'sparse',
-        'volatile-kinds',
-        'wakes',
-      ],
+      names: ['obeys-silences', 'present-first', 'rests', 'skips-unknown', 'sparse'],
     });
   });
 
@@ -163,14 +150,16 @@ describe('volatile kinds', () => {
     expect(after.fingerprint).toBe(before.fingerprint);
   });
 
-  it('cause no repair in either form of the fingerprint', () => {
-    const { rig, connection, after } = digestsAroundVolatileRecord();
-    for (const fingerprint of [after.fingerprint, (after.fingerprint ^ hashRecord(kinds.lastVolatile, 2)) >>> 0]) {
-      rig.clear();
-      const entries = [{ ...after, fingerprint }];
-      rig.receive(connection, { type: 'digest', from: after.prefix, to: after.prefix, entries });
-      expect(rig.messagesTo(connection)).toEqual([{ type: 'digest-reply', prefixes: [], continueAt: null }]);
-    }
+  it('cause no repair', () => {
+    const { rig, connection, before } = digestsAroundVolatileRecord();
+    rig.clear();
+    rig.receive(connection, {
+      type: 'digest',
+      from: before.prefix,
+      to: before.prefix,
+      entries: [{ ...before, sequence: 2 }],
+    });
+    expect(rig.messagesTo(connection)).toEqual([{ type: 'digest-reply', prefixes: [], continueAt: null }]);
   });
 });
 

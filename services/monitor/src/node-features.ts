@@ -207,7 +207,7 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   await start.revocations({ noteLapse, isRevoked, setRevoked: node.setRevoked });
   await start.seeds({ noteLapse, setSeeds: node.setSeeds, dependentPeers: node.dependentPeers });
   await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked });
-  await start.traces({ nodesWithout });
+  await start.traces();
   await start.trail();
   await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });
   await start.signOuts({ noteLapse });

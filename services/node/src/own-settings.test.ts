@@ -46,10 +46,6 @@ describe('readSettings', () => {
     });
   });
 
-  it.each(['true', 'false'])('accepts and ignores STARLING_DEPRECATED_FIELDS=%s', (value) => {
-    expect(readSettings({ ...required, STARLING_DEPRECATED_FIELDS: value }, [])).toEqual(readSettings(required, []));
-  });
-
   it('prefers flags to the environment, and accepts both `--name value` and `--name=value`', () => {
     const settings = readSettings({ ...required, STARLING_NAME: 'a', STARLING_LISTEN: '127.0.0.1:1' }, [
       '--name',

@@ -54,7 +54,6 @@ export const ownSettings = {
   advertise: networkSettingDefinitions.advertise,
   advertiseIps: networkSettingDefinitions.advertiseIps,
   ...apiSettingDefinitions,
-  deprecatedFields: setting('DEPRECATED_FIELDS', null, readBoolean, 'Has no effect.'),
   metricsListen: setting('METRICS_LISTEN', '127.0.0.1:9742', readHostPort, '/metrics, /livez and /readyz (HTTP).'),
   dataDir: networkSettingDefinitions.dataDir,
   certificates: setting(

@@ -25,13 +25,13 @@ const features = {
 };
 
 export const telemetryFeatures = listFeatures(features, async (start, node) => {
-  const { nodesWithout, setRevoked, setSeeds, dependentPeers, retireSelf } = node;
+  const { setRevoked, setSeeds, dependentPeers, retireSelf } = node;
   // A lapse would become a finding, which such a node does not have. The replica logs the lapse.
   const noteLapse = (): void => undefined;
   await start.ephemeral({ retireSelf });
   await start.revocations({ noteLapse, setRevoked });
   await start.seeds({ noteLapse, setSeeds, dependentPeers });
-  await start.traces({ nodesWithout });
+  await start.traces();
   await start.signOuts({ noteLapse });
   return {};
 });

@@ -135,7 +135,7 @@ export async function createCheckInput(
       records,
     });
     const bytes = appendSignature(unsigned, await signAsync(signingInputOfUnsignedBundle(unsigned), secret));
-    return { bytes: toBase64(bytes), incarnation: 1, sequence, kinds: records.map(({ kind }) => kind) };
+    return { bytes: toBase64(bytes), incarnation: 1, sequence, kinds: records.map(({ kind }) => kind), ageSeconds: 0 };
   };
   const introduction = await signBundle(1, nowMs - 5_000, [
     { kind: kinds.credential, payload: credential },

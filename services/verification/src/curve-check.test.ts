@@ -40,7 +40,16 @@ function sign(values: readonly number[], change: Partial<Recap> = {}, incrementV
     ...(increment ? [{ kind: incrementKind.number, payload: increment }] : []),
   ];
   const bundles = records.map((record, sequence): SignedBundle => {
-    return { origin: '', incarnation: 1, sequence, timeMs: 0, lifetimeMs: 0, bytes: record.payload, records: [record] };
+    return {
+      origin: '',
+      incarnation: 1,
+      sequence,
+      timeMs: 0,
+      lifetimeMs: 0,
+      bytes: record.payload,
+      records: [record],
+      ageSeconds: 0,
+    };
   });
   const history = readHistory(bundles);
   if (history === null) throw new Error('The history cannot be read.');

@@ -28,8 +28,8 @@ export interface SignatureCheckInput {
 }
 
 export interface SignedBundle extends Bundle {
-  /** The age that the answer states, which no signature covers. A node of 0.9.0 states none. */
-  readonly ageSeconds?: number | undefined;
+  /** The age that the answer states, which no signature covers. */
+  readonly ageSeconds: number;
 }
 
 export interface CheckedSignatures {

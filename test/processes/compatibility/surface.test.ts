@@ -8,24 +8,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { type NodesResponse, problems, schemas } from '@starling/contract';
+import { problems, schemas } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import * as commands from '../../../services/cli/src/commands/index.ts';
 import { exitCodes } from '../../../services/network/src/errors.ts';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
 import { runInProcess } from '../../support/command-in-process.ts';
 import { eventually } from '../../support/eventually.ts';
-import {
-  deadlineMs,
-  fillQueues,
-  type Gateway,
-  getJson,
-  queueSettings,
-  readStream,
-  run,
-  startGateway,
-  today,
-} from './programs.ts';
+import { deadlineMs, fillQueues, type Gateway, getJson, queueSettings, run, startGateway, today } from './programs.ts';
 import { commits, isInHistory, lastRelease, root } from './releases.ts';
 import {
   commandsOf,
@@ -78,10 +68,7 @@ beforeAll(async () => {
     STARLING_NOTIFY: `${url}/webhook,alertmanager:${url}`,
   });
   fillQueues(node, { a: 2 });
-  second = await network.start('second', [node.address], {
-    ...queueSettings(network, 'second'),
-    STARLING_DEPRECATED_FIELDS: 'false',
-  });
+  second = await network.start('second', [node.address], queueSettings(network, 'second'));
   gateway = await startGateway(network, today.gateway, [node, second]);
   const isComplete = async () => (await node.self()).node.conditions !== undefined && (await node.nodes()).length === 2;
   await eventually('a peer and a condition', isComplete, deadlineMs);
@@ -100,7 +87,7 @@ async function commandLine(path: readonly string[] = [], helpAbove = ''): Promis
   const entries = prefixed(['starling', ...path].join(' '), optionsOf(stdout));
   // An argument with fixed values, as in `notify test`, has the help of its command.
   if (stdout === helpAbove) return entries;
-  // The help of the program omits the released spellings that have moved.
+  // The help of the program omits the steps of compose.yaml.
   const below = path.length === 0 ? Object.values(commands).map(({ name }) => name) : commandsOf(stdout);
   for (const command of below) entries.push(...(await commandLine([...path, command], stdout)));
   return entries;
@@ -216,11 +203,3 @@ it.skipIf(!isInHistory(lastRelease))(
     );
   },
 );
-
-it('the setting and the parameter with which programs of 0.9.0 decline deprecated fields are still accepted', async () => {
-  // The second node runs with the setting.
-  const answer = await getJson<NodesResponse>(`${gateway.url}/v1/nodes?deprecated=false&target=second`);
-  expect(answer?.asOf.name).toBe('second');
-  const messages = await readStream(`${gateway.url}/v1/stream?deprecated=false`);
-  expect(messages.map(({ type }) => type)).toContain('snapshot');
-});

@@ -44,23 +44,23 @@ describe('A command', () => {
     ['that is mistyped', ['stauts'], 2, 'Did you mean status?'],
     ['with a mistyped option', ['status', '--jsno'], 2, 'Did you mean --json?'],
     ['with an option that lacks its value', ['status', '--from', '--json'], 2, '--from needs a value'],
-    ['with too many arguments', ['kill', 'node-1', 'node-2'], 2, 'Too many arguments'],
+    ['with too many arguments', ['demo', 'kill', 'node-1', 'node-2'], 2, 'Too many arguments'],
     ['with an unknown action', ['notify', 'all'], 2, 'Allowed choices are test'],
     ['that starts a node without settings', ['node'], 78, 'STARLING_TRUST_DIR must be set'],
     ['that starts a gateway with an invalid setting', ['gateway', '--log-level', 'loud'], 78, 'loud'],
-    ['without its argument', ['kill'], 2, 'kill needs a node, such as node-3'],
-    ['with an invalid number', ['cluster', '--nodes', 'many'], 2, '--nodes takes a whole number'],
-    ['with a ratio out of bounds', ['cluster', '--ratio', '2'], 2, '--ratio takes a number above 0'],
+    ['without its argument', ['demo', 'kill'], 2, 'kill needs a node, such as node-3'],
+    ['with an invalid number', ['demo', '--nodes', 'many'], 2, '--nodes takes a whole number'],
+    ['with a ratio out of bounds', ['demo', '--ratio', '2'], 2, '--ratio takes a number above 0'],
     [
       'with an invalid interval',
-      ['cluster', '--sample-interval', 'banana'],
+      ['demo', '--sample-interval', 'banana'],
       2,
       '--sample-interval: "banana" is not a duration',
     ],
     ['with quotes around a value', ['status', '--url', '"http://127.0.0.1:80"'], 2, '--url: the quotes in'],
-    ['with a rules file that does not exist', ['cluster', '--rules', 'no.json'], 2, 'no.json does not exist'],
-    ['with an unknown option', ['cluster', '--size', '3'], 2, '--size'],
-    ['for a cluster that does not run', ['pause', 'node-1'], 1, 'No cluster is running in this folder'],
+    ['with a rules file that does not exist', ['demo', '--rules', 'no.json'], 2, 'no.json does not exist'],
+    ['with an unknown option', ['demo', '--size', '3'], 2, '--size'],
+    ['for a cluster that does not run', ['demo', 'pause', 'node-1'], 1, 'No cluster is running in this folder'],
     [
       'to an address without a scheme',
       ['status', '--url', 'gateway.invalid:80'],
@@ -79,10 +79,10 @@ describe('A command', () => {
     expect(result.output).not.toMatch(/^ {4}at /m);
   });
 
-  it.each(['cluster', 'add', 'kill', 'status', 'verify'])(
+  it.each(['demo', 'demo add', 'demo kill', 'status', 'verify'])(
     '%s --help prints the usage and no error',
     async (command) => {
-      const { code, output } = await runCommand([command, '--help']);
+      const { code, output } = await runCommand([...command.split(' '), '--help']);
       expect([code, output]).toEqual([0, expect.stringMatching(`^Usage: starling ${command} `)]);
     },
   );
@@ -112,7 +112,9 @@ describe('A command', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     onTestFinished(() => new Promise<void>((resolve) => server.close(() => resolve())));
     const { port } = server.address() as { port: number };
-    expect(await run([starling, 'cluster', '--port', String(port)], { STARLING_TEST_FOLDER: folder })).toEqual({
+    expect(
+      await run([starling, 'demo', '--without-shop', '--port', String(port)], { STARLING_TEST_FOLDER: folder }),
+    ).toEqual({
       code: 1,
       output: expect.stringMatching(`Port ${port} is in use.*--port`),
     });
@@ -122,7 +124,7 @@ describe('A command', () => {
     const rules = join(folder, 'rules.json');
     writeFileSync(rules, ' '.repeat(2 ** 20 + 1));
     const [port = 0] = await freePorts(1);
-    const args = [starling, 'cluster', '--nodes', '1', '--port', String(port), '--rules', rules];
+    const args = [starling, 'demo', '--without-shop', '--nodes', '1', '--port', String(port), '--rules', rules];
     expect(await run(args, { STARLING_TEST_FOLDER: folder })).toEqual({
       code: 1,
       output: expect.stringContaining('rules.json is larger than the limit of 1 MiB'),

@@ -1,4 +1,4 @@
-/** `starling cluster` leaves no process behind, however it ends. */
+/** `starling demo` leaves no process behind, however it ends. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -53,11 +53,15 @@ interface Started {
 
 async function start(place: string, flags: readonly string[] = []): Promise<Started> {
   const [port = 0] = await freePorts(1);
-  const child = spawn(process.execPath, [...flags, program, 'cluster', '--nodes', '2', '--port', String(port)], {
-    env: { ...process.env, STARLING_TEST_FOLDER: place },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: true,
-  });
+  const child = spawn(
+    process.execPath,
+    [...flags, program, 'demo', '--without-shop', '--nodes', '2', '--port', String(port)],
+    {
+      env: { ...process.env, STARLING_TEST_FOLDER: place },
+      stdio: ['ignore', 'pipe', 'pipe'],
+      detached: true,
+    },
+  );
   undo.push(
     runOnExit(() => child.kill('SIGTERM')),
     () => child.kill('SIGKILL'),

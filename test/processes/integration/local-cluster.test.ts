@@ -16,7 +16,7 @@ let closedPort: number;
 beforeAll(async () => {
   [closedPort = 0] = await freePorts(1);
   const line = printed('demo', 'changeReceivers', { receiver: `http://127.0.0.1:${closedPort}/secret` });
-  cluster = await startCluster({ nodes: 3, ratio: 0.5, command: [...argumentsOf(line), '--without-shop'] });
+  cluster = await startCluster({ nodes: 3, ratio: 0.5, command: argumentsOf(line) });
 });
 afterAll(async () => {
   expect(await cluster?.stop()).toBe(0);
@@ -103,7 +103,7 @@ it('an added node can be selected in the page and in the terminal, and the other
     stdout: expect.stringContaining('All 5 machines report.') as string,
   });
 
-  await cluster.command('kill', 'node-4');
+  await cluster.command('demo', 'kill', 'node-4');
   // While the process ends, its kernel still accepts connections and then resets them.
   await expect
     .poll(() => ask<Problem>('/v1/nodes?target=node-4'), { timeout: deadlineMs })
@@ -119,6 +119,6 @@ it('an added node can be selected in the page and in the terminal, and the other
   );
   for (const name of ['node-1', 'node-5'])
     expect((await ask<NodesResponse>(`/v1/nodes?target=${name}`)).body.asOf.name).toBe(name);
-  await cluster.command('start', 'node-4');
+  await cluster.command('demo', 'start', 'node-4');
   await eventually('node-4 is back', async () => (await ask('/v1/nodes?target=node-4')).status === 200, deadlineMs);
 });

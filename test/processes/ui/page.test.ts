@@ -174,7 +174,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     const page = await open();
     await waitForText(page, 'service-count', /^([4-9]) of \1 work$/);
     expect((await fetch(`${cluster.url}/v1/changes?text=deploy+42&node=node-5`, { method: 'POST' })).status).toBe(200);
-    await command('kill', 'database');
+    await command('demo', 'kill', 'database');
     await page.locator('[data-check=shop][data-state=down]').waitFor();
     const card = page.locator('[data-cause=port-closed]');
     const victims = async (): Promise<string[]> => (await card.locator('.victim strong').allInnerTexts()).sort();
@@ -194,9 +194,9 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     const [{ sender = '' } = {}] = receiver.about('node-5', 'port-closed');
     expect(await text(page, 'incidents')).toContain(`sent by ${sender}`);
     await waitForText(page, 'chart', /^Failed probes of shop\s+failing\s+100/);
-    await command('start', 'database');
+    await command('demo', 'start', 'database');
     // The next test needs this node missing, which takes ten seconds.
-    await command('kill', 'node-6');
+    await command('demo', 'kill', 'node-6');
     await expectReadable(page);
     await page.getByText('Resolved', { exact: true }).waitFor({ timeout: deadlineMs });
 
@@ -244,7 +244,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
   it('shows a node that joins, and the network as that node sees it', async () => {
     const page = await open();
-    await command('add');
+    await command('demo', 'add');
     await row(page, 'node-7').waitFor({ timeout: deadlineMs });
     await page.getByRole('button', { name: 'View from another machine' }).click();
     await page.getByRole('menuitemradio', { name: 'node-7' }).click();
@@ -252,7 +252,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForText(page, 'headline', 'All 6 machines and 1 program report.');
     await page.goBack();
     await waitForText(page, 'view-from', 'node-1');
-    await command('stop', 'node-7');
+    await command('demo', 'stop', 'node-7');
     await waitForText(page, 'headline', /^6 of 7 members report; node-7 shut down at/);
     await row(page, 'node-7')
       .getByText(/^\s*shut down .* ago\s*$/)
@@ -308,7 +308,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   it('shows the view of another node while the designated one hangs, even if it is opened then', async () => {
     const { page } = await openThroughProxy('/?view=list', { prefix: '', passesUpgrades: true });
     await waitForLiveState(page);
-    await command('pause', 'node-1');
+    await command('demo', 'pause', 'node-1');
     const notice = /^node-1 has not answered since \d\d:\d\d\. This is the view of node-\d\.$/;
     await page.getByText(notice).waitFor();
     await page.reload();
@@ -317,7 +317,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect((await cluster.command('status')).stderr).toMatch(
       /^node-1 has not answered since .* UTC\. This is the view of node-\d\.$/m,
     );
-    await command('resume', 'node-1');
+    await command('demo', 'resume', 'node-1');
     await page.getByText('node-1 answers again and will soon be shown.').waitFor();
   });
 });

@@ -145,7 +145,7 @@ export function featuresOf(
     },
     getTrace: ({ query }) => madeUpTrace(ownView, network.overlay, query.origin),
     listHostServices: () => ({ asOf: state.asOf(), machines: shop?.hostServices() ?? [], omittedMachines: 0 }),
-    listSilences: () => ({ asOf: state.asOf(), silences: [], oldSenders: [] }),
+    listSilences: () => ({ asOf: state.asOf(), silences: [] }),
     testNotifications: () => ({ asOf: state.asOf(), sinks: shopReceivers.map((name) => ({ name, error: null })) }),
     tryCheck: ({ query }) => {
       const reason = query.url?.endsWith('/health') ? null : 'HTTP status 404';

@@ -64,7 +64,12 @@ it('arbitrary text and times are refused without an exception', async () => {
       () => ({ trust: { roots: [{ fingerprint: text(), pem: text() }] } }),
       () => ({ trust: { roots: [] } }),
       () => ({ record: { ...input.record, credential: text() } }),
-      () => ({ record: { ...input.record, bundles: [{ bytes: text(), incarnation: 1, sequence: 1, kinds: [] }] } }),
+      () => ({
+        record: {
+          ...input.record,
+          bundles: [{ bytes: text(), incarnation: 1, sequence: 1, kinds: [], ageSeconds: 0 }],
+        },
+      }),
       () => ({ record: { ...input.record, bundles: [] } }),
     ];
     const change = changes[i % changes.length]?.() ?? {};

@@ -112,8 +112,8 @@ export class MemberProof {
     const key = historyKeyOf(bundles);
     if (this.#history?.key === key) return this.#history;
     const history = readHistory(bundles);
-    const { ageSeconds, timeMs = 0 } = history?.bundles.at(-1) ?? {};
-    const offsetMs = ageSeconds === undefined ? null : readAtMs - 1_000 * ageSeconds - timeMs;
+    const oldest = history?.bundles.at(-1);
+    const offsetMs = oldest === undefined ? null : readAtMs - 1_000 * oldest.ageSeconds - oldest.timeMs;
     this.#history = {
       key,
       curves: history === null || offsetMs === null ? null : new SignedCurves(history, offsetMs),

@@ -1,7 +1,6 @@
 /** The latest measured spreading of a record. The nodes measure only while a visible page keeps asking. */
 import { computed, type ComputedRef, type Ref, shallowRef, watch } from 'vue';
 import { useIdle } from '@vueuse/core';
-import { isProgram } from '@starling/contract';
 import { fetchTrace } from '../api/rest.ts';
 import { formatSpan } from '../domain/format.ts';
 import { countOthers, describeTrace, type Trace } from '../domain/spread.ts';
@@ -56,12 +55,6 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     const isThere = (id: string): boolean => !isDown(network.newest.value?.nodes.get(id)?.node.state ?? 'left');
     return isThere(latest.origin) && latest.arrivals.every(({ node }) => isThere(node)) ? latest : null;
   });
-  // A program of 0.9.0 takes no part in a trace, and so must not count as unreached.
-  const nodes = computed(() => {
-    const { origin: signer, arrivals = [], unreported = [] } = trace.value ?? {};
-    const participants = new Set([signer, ...arrivals.map(({ node }) => node), ...unreported]);
-    return members.value.filter((node) => !isProgram(node) || participants.has(node.id));
-  });
   watch(answer, (latest) => {
     const { asOf, trace: newest } = latest?.response ?? {};
     const ageMs = Date.parse(asOf?.time ?? '') - Date.parse(newest?.time ?? '');
@@ -77,7 +70,7 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     const { value: view } = network.newest;
     if (page.pastMs !== null) return 'The gossip of the past is not recorded.';
     if (network.outdatedFor.value !== null) return `This picture is ${network.outdatedFor.value} old.`;
-    const text = trace.value && view && describeTrace(trace.value, nameOf(view, trace.value.origin), nodes.value);
+    const text = trace.value && view && describeTrace(trace.value, nameOf(view, trace.value.origin), members.value);
     if (page.isPaused) {
       const age = formatSpan(Math.max(0, network.nowMs.value - (received.value?.atMs ?? 0)) / 1_000);
       return text === null ? 'Paused.' : `Paused. Measured ${age} ago: ${text}`;
@@ -87,6 +80,6 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     if (members.value.length <= 1) return 'The way of a record is measured as soon as there is a second member.';
     return error.value ?? 'Measuring how a record spreads ...';
   });
-  const others = computed(() => (trace.value === null ? 0 : countOthers(trace.value, nodes.value.length)));
+  const others = computed(() => (trace.value === null ? 0 : countOthers(trace.value, members.value.length)));
   return { trace, others, sentence };
 }

@@ -24,10 +24,8 @@ const flags = {
   rules: { value: 'file', help: 'STARLING_RULES of all nodes' },
   policy: { value: 'file', help: 'rules and checks of all nodes; changes of the file take effect within seconds' },
   notify: { value: 'address', list: true, help: 'STARLING_NOTIFY of all nodes' },
+  'without-shop': { help: 'run only the nodes and the web UI, as --policy does' },
 } as const;
-
-const details =
-  'The demo keeps its files in .starling in the current folder, or in the checkout that it runs from. Other commands find the demo there.';
 
 function controlCommand(name: 'kill' | 'pause' | 'resume' | 'start' | 'stop', summary: string): Command {
   return defineCommand({
@@ -56,40 +54,28 @@ const faultCommands = [
   faultCommand('repair', 'end the fault of hang, fail or break-checkout'),
 ];
 
-// The manual of 0.9.0 promises these commands without the word `demo` too. The help lists them only below `demo`.
-export const kill = controlCommand('kill', 'kill a node or a service (kill -9)');
-export const stop = controlCommand('stop', 'stop a node or a service gracefully');
-export const start = controlCommand('start', 'start a killed or stopped node or service again');
-export const pause = controlCommand('pause', 'freeze a node or a service');
-export const resume = controlCommand('resume', 'continue a paused node or service');
-export const add = defineCommand({
-  name: 'add',
-  group: 'Unlisted',
-  summary: 'add a node',
-  run: () => runControl('add', null),
-});
+const controlCommands = [
+  controlCommand('kill', 'kill a node or a service (kill -9)'),
+  controlCommand('stop', 'stop a node or a service gracefully'),
+  controlCommand('start', 'start a killed or stopped node or service again'),
+  controlCommand('pause', 'freeze a node or a service'),
+  controlCommand('resume', 'continue a paused node or service'),
+  defineCommand({ name: 'add', group: 'Unlisted', summary: 'add a node', run: () => runControl('add', null) }),
+];
 
 export const demo = defineCommand({
   name: 'demo',
   group: 'Programs',
   summary: 'run nodes, a small shop and the web UI on this machine until Ctrl+C',
-  details,
+  details:
+    'The demo keeps its files in .starling in the current folder, or in the checkout that it runs from. Other commands find the demo there.',
   examples: ['demo --nodes 20 --ratio 0.2 --port 9000', 'demo kill node-7', 'demo hang database'],
-  flags: { ...flags, 'without-shop': { help: 'run only the nodes and the web UI, as --policy does' } },
-  subcommands: [kill, stop, start, pause, resume, add, ...faultCommands],
-  run: (values) => runDemo(values, !values['without-shop']),
+  flags,
+  subcommands: [...controlCommands, ...faultCommands],
+  run: runDemo,
 });
 
-export const cluster = defineCommand({
-  name: 'cluster',
-  group: 'Unlisted',
-  summary: 'run nodes and the web UI on this machine until Ctrl+C',
-  details,
-  flags: { ...flags, demo: { help: 'also run a small shop, unless --policy is given' } },
-  run: (values) => runDemo(values, values.demo),
-});
-
-async function runDemo(values: Values<Record<never, never>, typeof flags>, hasShop: boolean): Promise<number> {
+async function runDemo(values: Values<Record<never, never>, typeof flags>): Promise<number> {
   const { ratio, port, seed, rules, policy, notify = '' } = values;
   const nodes = readInteger('nodes', values.nodes, 1, maxInitialNodes);
   const computer = { cores: availableParallelism(), memoryBytes: totalmem() };
@@ -112,7 +98,7 @@ async function runDemo(values: Values<Record<never, never>, typeof flags>, hasSh
     sampleInterval,
     rules: rules === undefined ? null : resolve(rules),
     policy: policy === undefined ? undefined : resolve(policy),
-    isDemo: hasShop && policy === undefined,
+    isDemo: !values['without-shop'] && policy === undefined,
     notify,
   });
 }

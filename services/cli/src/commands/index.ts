@@ -7,7 +7,7 @@ export { composeEditor } from '../monitor/commands/compose-editor.ts';
 export { composeSetup } from '../monitor/commands/compose-setup.ts';
 export { connect } from './connect.ts';
 export { checks } from '../monitor/commands/checks.ts';
-export { add, cluster, demo, kill, pause, resume, start, stop } from './demo.ts';
+export { demo } from './demo.ts';
 export { doctor } from '../monitor/commands/doctor.ts';
 export { expected, retire } from '../monitor/commands/expected.ts';
 export { forget } from './forget.ts';

@@ -22,10 +22,7 @@ export const invitations = defineCommand({
     folder.network();
     const api = await ApiClient.openAsOperator({ url, from, dir });
     const { revocations } = await api.ask('listRevocations');
-    // A node that is left out would make its invitation look unused.
-    const nodes = await fetchKeyedNodes(api, (error) => {
-      throw error;
-    });
+    const nodes = await fetchKeyedNodes(api);
     const list = folder.invitations().map((invitation) => {
       const node = nodes.find(({ key }) => key === invitation.key) ?? null;
       const isRevoked = revocations.some(({ key }) => key === invitation.key);

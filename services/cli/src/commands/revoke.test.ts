@@ -32,7 +32,7 @@ async function setUp() {
     const nodes = ids.map((id) => ({ ...node, id, name: 'web-3' }));
     answers.set(paths.nodes, { ...(exampleOf(schemas.nodesResponse) as object), nodes });
   };
-  const mute = (...silences: object[]) => answers.set(paths.silences, { asOf, silences, oldSenders: [] });
+  const mute = (...silences: object[]) => answers.set(paths.silences, { asOf, silences });
   list();
   mute();
   const url = await serveForTest((request, response) => {
@@ -130,21 +130,19 @@ describe('The command revoke', () => {
   });
 
   it('does not name the silence of a node whose key it knows', async () => {
-    const { invite, revoke, mute, list, answers } = await setUp();
+    const { invite, revoke, mute, list } = await setUp();
     await invite();
     mute(silence);
     list(stolen);
-    answers.set(paths.record(stolen), exampleOf(schemas.recordResponse));
     expect((await revoke('web-3')).output).not.toMatch(/silence/i);
   });
 
-  it('revokes the key, and reports a record and silences that it cannot read', async () => {
+  it('revokes the key, and reports silences that it cannot read', async () => {
     const { invite, revoke, signed, list, answers } = await setUp();
     const key = await invite();
     list(stolen);
     answers.delete(paths.silences);
     const { output } = await revoke('web-3');
-    expect(output).toContain(`Cannot read the key of web-3 (node ${stolen})`);
     expect(output).toContain('Cannot read the silences');
     expect(signed()).toMatchObject([{ node: null, key }]);
   });
@@ -180,6 +178,6 @@ it('takes the keys from the list of nodes, without a request for each node', asy
   const key = 'ef'.repeat(16);
   list(stolen);
   answers.set(paths.nodes, { ...(answers.get(paths.nodes) as object), keys: { [stolen]: key } });
-  expect((await revoke(stolen)).output).not.toContain('Cannot read the key');
+  await revoke(stolen);
   expect(signed()).toMatchObject([{ node: stolen, key }]);
 });

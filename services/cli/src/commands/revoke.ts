@@ -64,12 +64,7 @@ export const revoke = defineCommand({
     const revoked = mergeRevocations(folder.revocations(), revocationsIn(present));
     // A thief may have signed with a copy of the operator key. Signing such revocations again would make them permanent.
     const own = adopt ? revoked : folder.revocations();
-    // The key alone expels a node, so an unreadable record must not stop the command.
-    const nodes = await fetchKeyedNodes(api, (error, node) =>
-      process.stderr.write(
-        `Cannot read the key of ${printable(node.name)} (node ${node.id}): ${(error as Error).message}\n`,
-      ),
-    );
+    const nodes = await fetchKeyedNodes(api);
     const targets =
       key === null
         ? findTargets(name, { invitations: folder.invitations(), nodes, revoked })

@@ -16,7 +16,7 @@ it('each call retires all earlier seeds, and changes the seeds of later invitati
   let entries = '';
   const url = await serveForTest((request, response) => {
     entries = new URL(request.url ?? '', 'http://gateway').searchParams.get('entry') ?? entries;
-    response.end(JSON.stringify({ asOf, seeds: [], entries, tooOld: [] }));
+    response.end(JSON.stringify({ asOf, seeds: [], entries }));
   });
   const replace = (seeds: string) => runInProcess(['seeds', seeds, '--url', url, '--dir', folder.path]);
 

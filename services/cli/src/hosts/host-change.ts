@@ -118,11 +118,8 @@ function movedGatewaySettings(host: HostFolder, pageUrl: string): Variables {
   const present = host.variables('gateway');
   const hasIpv6 = ownAddresses().some((address) => address.includes(':'));
   const openPort = openPortOf(present['STARLING_GATEWAY_LISTEN'] ?? '');
-  // The scope `all` is the default, but after a rollback, release 0.9.0 would let everybody read without it.
-  const lacksScope = !isLoopbackUrl(pageUrl) && (present['STARLING_GATEWAY_TOKEN_SCOPE'] ?? 'remote') === 'remote';
   return {
     ...gatewaySettingsFor(pageUrl, present, hasIpv6),
-    ...(lacksScope && { STARLING_GATEWAY_TOKEN_SCOPE: 'all' }),
     ...(isLoopbackUrl(pageUrl) && openPort !== undefined && { STARLING_GATEWAY_LISTEN: `127.0.0.1:${openPort}` }),
   };
 }

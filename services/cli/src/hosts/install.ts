@@ -178,12 +178,15 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
   );
   if (page !== undefined) {
     if (!existsSync(host.tokenFile)) write(host.tokenFile, makeToken(), 'secret');
-    // This scope is the default, but after a rollback, release 0.9.0 would let everybody read without it.
-    const defaults = { STARLING_GATEWAY_TOKEN_SCOPE: 'all' };
-    writeProgram('gateway', page, defaults, {
-      STARLING_CLUSTER: cluster,
-      ...pageSettingsOf(host, invitation, addresses),
-    });
+    writeProgram(
+      'gateway',
+      page,
+      {},
+      {
+        STARLING_CLUSTER: cluster,
+        ...pageSettingsOf(host, invitation, addresses),
+      },
+    );
   }
   return changes.includes(true);
 }
@@ -195,7 +198,7 @@ function pageSettingsOf(host: HostFolder, invitation: Invitation, addresses: rea
   const typedUrl = settings?.[pageUrlVariable];
   const hasIpv6 = addresses.some((address) => address.includes(':'));
   if (typedUrl !== undefined) return gatewaySettingsFor(typedUrl, present, hasIpv6);
-  // An invitation of release 0.9.0 has a default address also for a host on the internet.
+  // A stored invitation of a release up to 0.9.0 has a default address also for a host on the internet.
   const isOpen = servesDefaultPage && defaultPageUrl && opensPortByDefault(hostOf(defaultPageUrl), addresses);
   return isOpen ? gatewaySettingsFor(defaultPageUrl, present, false) : {};
 }

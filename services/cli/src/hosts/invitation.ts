@@ -20,9 +20,6 @@ export interface NetworkSettings {
 export const newNetworkSettings: Readonly<Record<string, string>> = {
   // The gateway of one host asks the seeds if its own node fails.
   STARLING_API_REMOTE: 'true',
-  // These two values are the defaults, but a host of release 0.9.0 has other defaults.
-  STARLING_API_ACTIONS_FOR_MEMBERS: 'false',
-  STARLING_ANNOUNCE_SILENCES: 'true',
 };
 
 /** Returns the settings with the reading of logs switched on. Only the flag `--logs` does that. */

@@ -116,7 +116,6 @@ describe('a host that joins', () => {
     expect(host.variables('node')).toMatchObject({
       STARLING_LABELS: 'zone=a,rack=7',
       STARLING_API_REMOTE: 'true',
-      STARLING_API_ACTIONS_FOR_MEMBERS: 'false',
     });
     expect(seedsAsTargets('10.0.0.1:9740,10.0.0.2:9740,[fd00::3]:9740', 'web-1', ['10.0.0.1'])).toEqual([
       '10.0.0.2=https://10.0.0.2:9741',

@@ -49,11 +49,10 @@ export async function askNetwork(
   const own = folder.revocations();
   try {
     const api = await ApiClient.openAsOperator(flags);
-    const unread: KeyedNode[] = [];
-    const nodes = await fetchKeyedNodes(api, (_error, node) => unread.push({ ...node, key: null }));
+    const nodes = await fetchKeyedNodes(api);
     const { entries } = await api.ask('listRevocations');
     const signed = folder.exists ? revocationsIn(verifiedEntries(revocationsKind, entries, folder.network())) : [];
-    return { api, nodes: [...nodes, ...unread], revoked: mergeRevocations(own, signed) };
+    return { api, nodes, revoked: mergeRevocations(own, signed) };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     process.stderr.write(

@@ -124,7 +124,9 @@ describe('The list of revocations', () => {
   });
 });
 
-it('The last line of revoke names the nodes that are too old', () => {
-  const pending = ['b', 'a'].map((name) => ({ id: name, name, reason: 'too-old' as const }));
-  expect(formatProgress({ appliedBy: 48, pending })).toBe('applied by 48 of 50; too old: a, b');
+it('The last line of revoke names the nodes that are absent', () => {
+  const pending = ['b', 'a'].map((name) => ({ id: name, name, reason: 'absent' as const }));
+  expect(formatProgress({ appliedBy: 48, pending })).toBe(
+    'applied by 48 of 50; absent (they apply it when they return): a, b',
+  );
 });

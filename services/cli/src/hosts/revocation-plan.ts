@@ -147,12 +147,11 @@ export function planEntries(wanted: readonly Revocation[], plan: EntryPlan): Rep
 }
 
 const pendingWords = {
-  'too-old': 'too old',
   unconfirmed: 'not confirmed (check STARLING_OPERATOR_KEYS)',
   absent: 'absent (they apply it when they return)',
 } as const;
 
-/** Such as `applied by 48 of 50; too old: a, b`. */
+/** Such as `applied by 48 of 50; absent (they apply it when they return): a, b`. */
 export function formatProgress({ appliedBy, pending }: Pick<RevocationsResponse, 'appliedBy' | 'pending'>): string {
   const groups = Object.entries(pendingWords).flatMap(([reason, words]) => {
     const names = pending.filter((node) => node.reason === reason).map(({ name }) => printable(name));

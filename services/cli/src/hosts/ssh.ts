@@ -39,7 +39,7 @@ interface SshResult {
 export interface HostKeys {
   /** The public keys as DER: the node's key, then the gateway's key. */
   readonly keys: readonly Buffer[];
-  /** The IP addresses of a host that has made a gateway's key. A host of release 0.9.0 names none. */
+  /** The IP addresses of a host that has made a gateway's key. */
   readonly addresses: readonly string[];
 }
 

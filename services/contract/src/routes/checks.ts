@@ -177,8 +177,6 @@ const checksResponse = object(
       items: check,
       description: 'The checks of the policy in their order, and then the entrances',
     },
-    // Programs that follow the manual of 0.9.0 may read this list.
-    proposals: { type: 'array', items: object({}), description: 'Always empty' },
     unlisted: {
       ...object({ count: { type: 'integer' }, text: { type: 'string', description: 'The limit in words' } }),
       description: 'The healthy entrances that are requested, but have no place in `checks`. Absent if there are none',
@@ -191,7 +189,7 @@ const checksResponse = object(
       description: 'The sites that are declared, but whose outage would go unseen. Absent if there are none',
     },
   },
-  ['proposals', 'unlisted', 'unwatched'],
+  ['unlisted', 'unwatched'],
 );
 
 export type CheckInfo = FromSchema<typeof check>;

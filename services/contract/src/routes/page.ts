@@ -10,19 +10,22 @@ const signedAddress = {
   description: 'The signed address, base64url (docs/MONITOR-RECORDS.md 6.13)',
 } as const;
 
-const pageResponse = object({
-  asOf,
-  url: {
-    type: ['string', 'null'],
-    description: 'The address that an operator has signed. The address in the settings of a node is not shown',
+const pageResponse = object(
+  {
+    asOf,
+    url: {
+      type: ['string', 'null'],
+      description: 'The address that an operator has signed. The address in the settings of a node is not shown',
+    },
+    entries: signedAddress,
+    tooOld: {
+      type: 'array',
+      description: 'Empty or absent. The command line of 0.10.0 requires the field',
+      items: object({ id: nodeId, name: { type: 'string' } }),
+    },
   },
-  entries: signedAddress,
-  tooOld: {
-    type: 'array',
-    description: 'Always empty. The command line of 0.9.0 reads the field',
-    items: object({ id: nodeId, name: { type: 'string' } }),
-  },
-});
+  ['tooOld'],
+);
 
 export type PageResponse = FromSchema<typeof pageResponse>;
 

@@ -29,8 +29,7 @@ const policyResponse = object(
       items: object({
         id: nodeId,
         name: { type: 'string' },
-        // A node of 0.9.0 answers `too-old` for a dead machine of an earlier release in its nodes.json.
-        reason: { type: 'string', enum: ['too-old', 'absent', 'unconfirmed', 'other-file', 'error'] },
+        reason: { type: 'string', enum: ['absent', 'unconfirmed', 'other-file', 'error'] },
         error: { type: ['string', 'null'], description: 'What that node cannot read' },
       }),
     },

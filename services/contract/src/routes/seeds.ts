@@ -5,20 +5,23 @@ import { paths } from '../paths.ts';
 import { asOf } from '../schemas/network.ts';
 import { nodeId } from '../schemas/node.ts';
 
-const seedsResponse = object({
-  asOf,
-  seeds: {
-    type: 'array',
-    description: 'The seeds that an operator has signed. The seeds in the settings of a node are not shown',
-    items: { type: 'string' },
+const seedsResponse = object(
+  {
+    asOf,
+    seeds: {
+      type: 'array',
+      description: 'The seeds that an operator has signed. The seeds in the settings of a node are not shown',
+      items: { type: 'string' },
+    },
+    entries: { type: 'string', description: 'The signed seeds, base64url (docs/PROTOCOL.md 6.12)' },
+    tooOld: {
+      type: 'array',
+      description: 'Empty or absent. The command line of 0.10.0 requires the field',
+      items: object({ id: nodeId, name: { type: 'string' } }),
+    },
   },
-  entries: { type: 'string', description: 'The signed seeds, base64url (docs/PROTOCOL.md 6.12)' },
-  tooOld: {
-    type: 'array',
-    description: 'Always empty. The command line of 0.9.0 reads the field',
-    items: object({ id: nodeId, name: { type: 'string' } }),
-  },
-});
+  ['tooOld'],
+);
 
 export type SeedsResponse = FromSchema<typeof seedsResponse>;
 

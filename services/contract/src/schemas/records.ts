@@ -3,16 +3,13 @@ import { object } from '../object-schema.ts';
 import { asOf } from './network.ts';
 import { nodeId } from './node.ts';
 
-export const signedBundle = object(
-  {
-    bytes: { type: 'string', description: 'base64' },
-    incarnation: { type: 'integer' },
-    sequence: { type: 'integer' },
-    kinds: { type: 'array', items: { type: 'integer' }, description: 'Of the records in it' },
-    ageSeconds: { type: 'number', description: 'Time since its publication, as the gossip has counted it; not signed' },
-  },
-  ['ageSeconds'],
-);
+export const signedBundle = object({
+  bytes: { type: 'string', description: 'base64' },
+  incarnation: { type: 'integer' },
+  sequence: { type: 'integer' },
+  kinds: { type: 'array', items: { type: 'integer' }, description: 'Of the records in it' },
+  ageSeconds: { type: 'number', description: 'Time since its publication, as the gossip has counted it; not signed' },
+});
 
 /** Lets a third party verify the records of a node without trusting the node that answers. */
 export const recordResponse = object({

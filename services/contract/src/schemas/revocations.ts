@@ -25,8 +25,7 @@ export const revocationsResponse = object({
     items: object({
       id: nodeId,
       name: { type: 'string' },
-      // A node of 0.9.0 answers `too-old` for a dead machine of an earlier release in its nodes.json.
-      reason: { type: 'string', enum: ['too-old', 'absent', 'unconfirmed'] },
+      reason: { type: 'string', enum: ['absent', 'unconfirmed'] },
     }),
   },
 });

@@ -41,9 +41,9 @@ export const silencesResponse = object(
     oldSenders: {
       type: 'array',
       items: { type: 'string' },
-      description: 'Always empty. The command line of 0.9.0 reads the field',
+      description: 'Empty or absent. The command line of 0.10.0 requires the field',
     },
     doubt: { type: 'string', description: 'Why the added silence may not do what was meant' },
   },
-  ['doubt'],
+  ['oldSenders', 'doubt'],
 );

@@ -54,15 +54,6 @@ it.each([
   expect(rig.rejectionReasons()).toEqual([]);
 });
 
-it('programs of 0.9.0 at the limits of their manual are not refused, even beyond the budget and after a stall', () => {
-  const { rig, send, named, refused } = setUp();
-  for (const pauseMs of [1_000, 1_000, 6_000, 0, 0, 0, 0, 0, 1_000, 1_000]) {
-    rig.advance(pauseMs);
-    for (const key of keys) send(key, topicsKind, 14_600);
-  }
-  expect([named(), refused()]).toEqual([[], []]);
-});
-
 it('a program that sends as much as the library allows is neither refused nor named after a stall of 3 s', () => {
   const { rig, send, named, refused } = setUp();
   const intervalMs = (2 * 1.25 * 1_000 * 16_000) / limits.programBytesPerSecond;

@@ -1,6 +1,6 @@
 /**
  * The rate limits of programs. Events and changed values share one budget (PROTOCOL 5.15). For its other bundles, each program
- * has an allowance of its own, which also covers the values of a program of 0.9.0 (PROTOCOL 5.16).
+ * has an allowance of its own (PROTOCOL 5.16).
  */
 import type { DecodedBundle } from '../format/bundle.ts';
 import { isProgramData } from '../format/events.ts';

@@ -224,7 +224,7 @@ export class AntiEntropy {
   #bundlesMissingAt(origin: Origin, entry: DigestEntry | undefined, comparesRecords: boolean): readonly StoredBundle[] {
     if (entry === undefined) return origin.isPresent ? origin.bundles : [];
     if (origin.incarnation < entry.incarnation) return [];
-    if (origin.incarnation > entry.incarnation || (comparesRecords && !hasSameRecords(origin, entry)))
+    if (origin.incarnation > entry.incarnation || (comparesRecords && origin.fingerprint !== entry.fingerprint))
       return origin.bundles;
     if (origin.sequence <= entry.sequence || this.#isInFlight(origin)) return [];
     return bundlesAfter(origin, entry.sequence);
@@ -240,7 +240,7 @@ export class AntiEntropy {
         !origins.isPrefixForgotten(entry)
       );
     if (entry.incarnation !== origin.incarnation) return entry.incarnation > origin.incarnation;
-    if (!hasSameRecords(origin, entry)) return true;
+    if (origin.fingerprint !== entry.fingerprint) return true;
     // The reply can only ask for the whole origin. Until a sample is overdue, the next digest of this node fetches just the rest.
     return entry.sequence > origin.sequence && !this.#isInFlight(origin) && !this.#isWithinLifetime(origin);
   }
@@ -355,7 +355,7 @@ export class AntiEntropy {
     for (const origin of originsBetween(origins, from, to)) {
       // Two ids with the same prefix cost 2^32 tries; the second is left to the broadcast tree.
       if (previous?.word0 === origin.word0 && previous.word1 === origin.word1) continue;
-      const { prefix, incarnation, sequence, stableFingerprint: fingerprint } = origin;
+      const { prefix, incarnation, sequence, fingerprint } = origin;
       entries.push({ prefix, incarnation, sequence, fingerprint });
       previous = origin;
     }
@@ -384,14 +384,6 @@ export class AntiEntropy {
     const tickWallMs = limits.tickMs * Math.round((now.wallMs + waitMs) / limits.tickMs);
     timers.set('anti-entropy', nowMs + (canWait ? tickWallMs - now.wallMs : waitMs));
   }
-}
-
-/**
- * Either form of the fingerprint counts. The sender chooses by what it knows of this node, and this node cannot tell what that
- * is: expecting the wrong form would repair every origin in every round.
- */
-function hasSameRecords(origin: Origin, { fingerprint }: DigestEntry): boolean {
-  return fingerprint === origin.stableFingerprint || fingerprint === origin.fingerprint;
 }
 
 function prefixOf({ id }: PeerConnection): Uint8Array | undefined {

@@ -12,30 +12,18 @@ export interface Capabilities {
 }
 
 /**
- * What this implementation of the protocol announces. A new message type or a new field gets a name here. Nodes of 0.9.0
- * test every name: beside a member without `wakes`, for example, they never become idle.
+ * What this implementation of the protocol announces. A new message type or a new field gets a name here. Nodes test
+ * each name before they use what it stands for: beside a member without `quiet`, for example, they never become idle.
  */
 export const protocolCapabilities = {
   /** The node skips unknown messages, fields and list entries (PROTOCOL 4.13, 7.1). */
   skipsUnknown: 'skips-unknown',
-  /** The node accepts fingerprints without volatile kinds (PROTOCOL 9.2). */
-  volatileKinds: 'volatile-kinds',
-  /** The node holds bundles until the credential of their origin arrives (PROTOCOL 9.9). */
-  holdsBundles: 'holds-bundles',
-  /** The node wakes the network when its API is read, and starts roll calls (PROTOCOL 8.15, 8.16). */
-  wakes: 'wakes',
-  /** The node keeps absent members until they are dismissed, and admits their old bundles (PROTOCOL 8.3). */
-  keepsAbsent: 'keeps-absent',
   /** The node may be idle, and publishes at once when it is woken. */
   idle: 'quiet',
-  /** The node relays live samples, and does not expect the others to wake after an event (PROTOCOL 8.15, 8.17). */
-  live: 'live',
   /** The node needs only the samples that show a change, and one sample a minute (PROTOCOL 8.18). */
   sparse: 'sparse',
   /** The node needs only one sample a minute in a large network, and calls the roll there (PROTOCOL 8.20). */
   rests: 'rests',
-  /** The node reads and relays joins that name the member that should dial (PROTOCOL 6.15). */
-  namedDiallers: 'named-diallers',
   /** The node answers a digest that asks only for the present (PROTOCOL 9.10). */
   presentFirst: 'present-first',
   /** The node reads compressed messages (PROTOCOL 7.1). */

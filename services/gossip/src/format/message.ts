@@ -69,9 +69,7 @@ export interface Prune {
 }
 
 export interface DigestEntry extends BundleId {
-  /**
-   * A fingerprint of the current records except samples and, for peers that accept it, volatile kinds (PROTOCOL 9.2).
-   */
+  /** A fingerprint of the current records except samples and volatile kinds (PROTOCOL 9.2). */
   readonly fingerprint: number;
 }
 
@@ -99,7 +97,7 @@ export interface Join {
   readonly type: 'join';
   readonly steps: number;
   readonly address: Address;
-  /** The first 8 bytes of the id of the member that should dial. Only for peers with the capability `named-diallers`. */
+  /** The first 8 bytes of the id of the member that should dial. */
   readonly dialler?: Uint8Array;
 }
 

@@ -15,7 +15,7 @@ import { limits } from '../limits.ts';
 const program = toyKey(1, 2);
 const introduction = [credentialRecord(program), descriptorRecord('program'), sampleRecord()];
 
-/** Returns a node whose only peer keeps no log, like a node of 0.9.0. */
+/** Returns a node whose only peer has not announced that it keeps a log. */
 function setUp() {
   const rig = new CoreRig();
   const relay = rig.connect(toyKey(1, 1));

@@ -1,7 +1,7 @@
 /**
  * Passes on the events of each origin once and in order, or reports a gap (PROTOCOL 7.16 to 7.18).
  *
- * A batch of events is an ordinary record, so the broadcast trees carry it, also through nodes of 0.9.0. The next batch
+ * A batch of events is an ordinary record, so the broadcast trees carry it. The next batch
  * supersedes it. Therefore every member keeps the recent batches in a log, and answers a graft with them. A member that sees
  * batch 7 after batch 5 grafts its peers in turn until one sends batch 6. Anti-entropy brings a missing last batch.
  */

@@ -47,8 +47,6 @@ export class Origin {
   bundles: StoredBundle[] = [];
   /** See `fingerprint`; -1 when a record other than a sample has changed since. */
   lastFingerprint = -1;
-  /** The part of `lastFingerprint` that volatile kinds contribute; valid as long as that is. */
-  #volatilePart = 0;
 
   // Written by admission.ts and credential-registry.ts.
   /** Theoretical arrival time of the GCRA rate limit, on the monotonic clock (PROTOCOL 5.10). */
@@ -186,27 +184,20 @@ export class Origin {
     return this.currentBundle(kinds.sample) !== undefined;
   }
 
-  /** 32 bits over the current records except samples: two nodes with the same records have the same value (PROTOCOL 9.2). */
+  /**
+   * 32 bits over the current records except samples and volatile kinds: two nodes with the same records have the same
+   * value (PROTOCOL 9.2).
+   */
   get fingerprint(): number {
     if (this.lastFingerprint === -1) this.#computeFingerprint();
     return this.lastFingerprint;
   }
 
-  /** The fingerprint without volatile kinds. */
-  get stableFingerprint(): number {
-    const { fingerprint } = this;
-    return (fingerprint ^ this.#volatilePart) >>> 0;
-  }
-
   #computeFingerprint(): void {
     let fingerprint = 0;
-    this.#volatilePart = 0;
     for (const { bundle, currentKinds } of this.bundles) {
       for (const kind of currentKinds) {
-        if (isSampleKind(kind)) continue;
-        const hash = hashRecord(kind, bundle.sequence);
-        fingerprint ^= hash;
-        if (isVolatileKind(kind)) this.#volatilePart ^= hash;
+        if (!isSampleKind(kind) && !isVolatileKind(kind)) fingerprint ^= hashRecord(kind, bundle.sequence);
       }
     }
     this.lastFingerprint = fingerprint >>> 0;

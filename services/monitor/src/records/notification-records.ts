@@ -99,10 +99,7 @@ const maxReceiverNameBytes = 24;
 export const maxReceivers = 8;
 export const receiverNamePattern = /^[a-z][a-z0-9_-]{0,23}$/;
 
-/**
- * The names by which the routes of the policy address a sender's receivers. Beside a sender without this record, a sender
- * of release 0.9.0 sends one message for each finding.
- */
+/** The names by which the routes of the policy address a sender's receivers. */
 export const receiversKind: RecordKind<readonly string[]> = {
   name: 'receivers',
   number: kindNumbers.receivers,

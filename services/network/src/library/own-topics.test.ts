@@ -10,8 +10,7 @@ import { expect, it } from 'vitest';
 import { OwnTopics } from './own-topics.ts';
 
 function openTopics() {
-  const network = { hasWholeReader: false };
-  const topics = new OwnTopics(() => network.hasWholeReader);
+  const topics = new OwnTopics();
   /** The current records by kind, as another member stores them. */
   const records = new Map<number, Uint8Array>();
   /** Uses a turn, and returns the bytes that were sent. */
@@ -27,8 +26,7 @@ function openTopics() {
       .sort()
       .join();
   const read = () => describe(currentTopics(records.get(topicsKind), records.get(topicChangesKind)));
-  const readWhole = () => describe(decodeTopics(records.get(topicsKind)!));
-  return { network, topics, records, send, read, readWhole };
+  return { topics, records, send, read };
 }
 
 function openLargeTopics() {
@@ -90,18 +88,6 @@ it('a reader that has missed a whole record waits for it, and shows no outdated 
   expect(read()).toBe('large=1,small=2');
   records.set(topicsKind, first);
   expect(read()).toBeUndefined();
-});
-
-it.each(['a program of 0.9.0 appears', 'the member stops'])('the whole record catches up when %s', (reason) => {
-  const { network, topics, send, readWhole } = openLargeTopics();
-  topics.set('small', Uint8Array.of(1));
-  send();
-  expect([readWhole(), topics.hasNews]).toEqual(['large=0,small=0', false]);
-  if (reason === 'the member stops') topics.prepareStop();
-  else network.hasWholeReader = true;
-  expect(topics.hasNews).toBe(true);
-  send();
-  expect([readWhole(), topics.hasNews]).toEqual(['large=0,small=1', false]);
 });
 
 it('a value stays deleted after its place was given to other topics', () => {

@@ -16,8 +16,6 @@ import {
 import type { Source } from './sender.ts';
 
 export class OwnTopics implements Source {
-  /** Whether a present member reads only the whole record, as a program of 0.9.0 does. */
-  readonly #hasWholeReader: () => boolean;
   readonly #values = new Map<string, TopicValue>();
   /** The values since the last whole record. */
   readonly #changes = new Map<string, TopicValue>();
@@ -29,16 +27,8 @@ export class OwnTopics implements Source {
   #repeatedBytes = 0;
   #hasChangedValue = false;
 
-  constructor(hasWholeReader: () => boolean) {
-    this.#hasWholeReader = hasWholeReader;
-  }
-
   get hasNews(): boolean {
-    return this.#version > this.#sentVersion || (this.#version > this.#baseVersion && this.#needsWhole);
-  }
-
-  get #needsWhole(): boolean {
-    return this.#baseVersion === 0 || this.#hasWholeReader();
+    return this.#version > this.#sentVersion || (this.#version > this.#baseVersion && this.#baseVersion === 0);
   }
 
   /** An empty value deletes the topic. @throws TypeError or RangeError, and then changes nothing */
@@ -62,17 +52,13 @@ export class OwnTopics implements Source {
     this.#baseVersion = 0;
   }
 
-  /** Folds the changes into the whole record, which a program of 0.9.0 can read if it starts after this member has stopped. */
-  prepareStop(): void {
-    if (this.#version > this.#baseVersion) this.#baseVersion = 0;
-  }
-
   take(): Input {
     const changes = [...this.#changes.values()];
     const changedBytes = bytesOf(changes);
     const unchangedBytes = bytesOf([...this.#values.values()]) - changedBytes;
     this.#repeatedBytes += bytesOf(changes.filter(({ version }) => version <= this.#sentVersion));
-    if (this.#needsWhole || unchangedBytes <= Math.max(this.#repeatedBytes, changedBytes / 4)) return this.#takeWhole();
+    if (this.#baseVersion === 0 || unchangedBytes <= Math.max(this.#repeatedBytes, changedBytes / 4))
+      return this.#takeWhole();
     this.#sentVersion = this.#version;
     const payload = encodeTopicChanges({ base: this.#baseVersion, changes });
     return { type: 'values-submitted', records: [{ kind: topicChangesKind, payload }] };
@@ -93,7 +79,7 @@ export class OwnTopics implements Source {
     return { type: 'values-submitted', records };
   }
 
-  /** An empty value stays in the record until its place is needed, since a program of 0.9.0 notices no other end. */
+  /** An empty value stays in the record until its place is needed, since it tells readers of the deletion (PROTOCOL 4.28). */
   #makeRoom(): void {
     if (this.#values.size < topicLimits.topics) return;
     const empty = [...this.#values.values()].filter(({ value }) => value.length === 0);

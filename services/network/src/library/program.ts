@@ -24,7 +24,6 @@ import { OwnTopics } from './own-topics.ts';
 import { Sender } from './sender.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { watchUnansweredUdp } from './tcp-fallback.ts';
-import { watchWholeReaders } from './whole-readers.ts';
 
 export interface ProgramOptions {
   /** The release of Starling. */
@@ -108,7 +107,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
       member.driver.feed({ type: 'records-submitted', records });
     },
   });
-  const ownTopics: OwnTopics = new OwnTopics(watchWholeReaders(members, () => sender.request()));
+  const ownTopics = new OwnTopics();
   const ownEvents = new OwnEvents();
   const sender = new Sender((input) => member.driver.feed(input), [ownTopics, ownEvents]);
   const saveLists = await followOperatorLists({ ...resources, scheduler, operatorKeys, member, members });
@@ -123,7 +122,6 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     subscriptions.clear();
     eventListeners.clear();
     joining.stop();
-    ownTopics.prepareStop();
     try {
       await sender.finish(scheduler);
       await member.stop();

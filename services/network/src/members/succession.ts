@@ -57,7 +57,7 @@ function isFormerSelf(other: ListedMember | null, own: ListedMember): boolean {
   // A program and a node on one host both have the host's name by default, and neither does the work of the other.
   if (other?.name !== own.name || isProgram(other) !== isProgram(own)) return false;
   // A replica leaves without a trace, so a short job would end the alert about a dead program for good. A node is exempt,
-  // because a pod of release 0.9.0 lacks the label of a replica.
+  // because nodes.json may hold a pod of release 0.9.0, which lacks the label of a replica.
   if (isProgram(own) && isReplica(own) && !isReplica(other)) return false;
   // A member of another Kubernetes cluster is no predecessor. A predecessor may be older than the name of its cluster.
   return [undefined, '', own.labels[kubernetesClusterLabel]].includes(other.labels[kubernetesClusterLabel]);

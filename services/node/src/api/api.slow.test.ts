@@ -25,9 +25,6 @@ describe('the API over mutual TLS', () => {
     [`${paths.history}?from=2h&to=1h&step=5m`, schemas.historyResponse],
     [paths.events, schemas.eventsResponse],
     [paths.peers, schemas.peersResponse],
-    [`${paths.self}?deprecated=false`, schemas.selfResponse],
-    [`${paths.nodes}?deprecated=false`, schemas.nodesResponse],
-    [`${paths.node(other)}?deprecated=false`, schemas.nodeResponse],
   ])('answers %s according to its schema', async (path, schema) => {
     const { status, type, headers, body } = await rig.request(path);
     expect([status, type, headers['cache-control']]).toEqual([200, 'application/json; charset=utf-8', 'no-store']);

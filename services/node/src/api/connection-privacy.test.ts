@@ -54,7 +54,7 @@ it.each([
   let client: ApiClient | undefined;
   const addSilence: RouteHandlers['addSilence'] = (request) => {
     client = request.client;
-    return { asOf: rig.view.asOf(), silences: [], oldSenders: [] };
+    return { asOf: rig.view.asOf(), silences: [] };
   };
   await rig.open({ allowsActionsOfMembers, handlers: { addSilence } });
   const tls = rig.clientTls(await rig.authority.issue([`spiffe://starling/${uri}`]));

@@ -6,7 +6,6 @@ import {
   earlyAnswerHeader,
   paths,
   ProblemError,
-  queries,
   type RouteHandlers,
   schemas,
   seriesCsv,
@@ -48,7 +47,6 @@ export function addRoutes(httpApp: HttpApp, writes: Writes, audienceOf: (request
     });
   addStreamRoute(httpApp, {
     makeRoom: (request) => audienceOf(request).streams().makeRoom(),
-    query: queries.deprecated,
     accept: (socket, resume, request) => audienceOf(request).streams().accept(socket, resume),
   });
   const writable = new Set(routes.flatMap(([, { method, path }]) => (method === 'POST' ? path : [])));

@@ -44,7 +44,7 @@ export async function replicateOperatorEntry(
     describe: () => ({
       asOf: network.asOf(),
       entries: Buffer.from(kind.encode(replica.entries())).toString('base64url'),
-      // The command line of release 0.9.0 requires this field.
+      // The command line of release 0.10.0 requires this field.
       tooOld: [],
     }),
   };

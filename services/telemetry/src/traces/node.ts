@@ -15,7 +15,6 @@ import { type NodeId, tracePrefixOf, type TraceStep } from '@starling/gossip';
 import { isReporter, maxReporters, traceIntervalMs, TraceParticipant } from '@starling/network/traces';
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../feature/feature.ts';
-import type { Needs } from '../feature/needs.ts';
 import { findNode } from '../members/find-node.ts';
 import { traceKind } from './record.ts';
 
@@ -28,8 +27,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'nodesWithout'>;
-type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
+type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
 /** A request without a mark is given up after this time, and so is a missing report. */
 const deadlineMs = 4_000;
@@ -43,7 +41,7 @@ interface Trace {
   readonly arrivals: Map<NodeId, TraceStep>;
 }
 
-export const tracesFeature: Feature<typeof settings, OwnNeeds> = {
+export const tracesFeature: Feature<typeof settings> = {
   settings,
   start: (context) => {
     const tracer = new Tracer(context);
@@ -131,10 +129,9 @@ class Tracer {
       arrivals.set(reporter, step);
   }
 
-  /** Returns the running members that know traces, which a program of 0.9.0 does not, in the order of their turns. */
+  /** Returns the running members in the order of their turns. */
   #members(): NodeId[] {
-    const lacking = new Set(this.#context.nodesWithout(traceKind.number));
-    const running = this.#context.network.statuses().filter(({ id, state }) => state === 'alive' && !lacking.has(id));
+    const running = this.#context.network.statuses().filter(({ state }) => state === 'alive');
     return running.sort(compareNames).map(({ id }) => id);
   }
 

@@ -55,8 +55,7 @@ function formatCoverage(coverage: CoverageResponse, place: PolicyPlace, showsAll
   const { asOf, watched, messages, gaps, omitted } = coverage;
   const describe = (gap: GapInfo): string =>
     `  ${gap.subject}${placeOfGap(gap)}${gap.since === null ? '' : `, since ${timeOf(gap.since, asOf.time)}`}: ${gap.text}`;
-  // A threshold for the sum of replicas is missed silently, so such a rule is always named.
-  const shown = gaps.filter(({ state, reason }) => showsAll || state !== 'accepted' || reason === 'replica-sum');
+  const shown = gaps.filter(({ state }) => showsAll || state !== 'accepted');
   const sections = [...groupBy(shown, ({ state }) => state)].flatMap(([state, ofState]) => [
     '',
     headings.get(state) ?? state,

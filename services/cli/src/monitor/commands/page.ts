@@ -31,8 +31,7 @@ export const pageCommand = defineCommand({
       describeRoute(pageUrl),
       ...describeUnchanged(outcome, 'invite such a host again with --page, so that its gateway accepts the address'),
     ];
-    // Scripts for release 0.9.0 may read `oldSenders`.
-    printResult(json, { url: pageUrl, oldSenders: [], ...outcome }, `${lines.join('\n')}\n`);
+    printResult(json, { url: pageUrl, ...outcome }, `${lines.join('\n')}\n`);
     return outcome.unchanged.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
 });
@@ -41,6 +40,6 @@ function describeRoute(pageUrl: string): string {
   if (isServedDirectly(pageUrl))
     return 'That address has no TLS, so use it only in a private network. A gateway whose gateway.env has STARLING_GATEWAY_LISTEN keeps that address.';
   if (isLoopbackUrl(pageUrl))
-    return 'A gateway of 0.10.0 or later that listened on all addresses now listens only on the loopback address. Reach it with "ssh -L".';
+    return 'A gateway that listened on all addresses now listens only on the loopback address. Reach it with "ssh -L".';
   return 'Point a reverse proxy or a tunnel at the gateway of a host with --page. A port that is open without TLS stays open: to close it, delete STARLING_GATEWAY_LISTEN from gateway.env, and restart the gateway.';
 }

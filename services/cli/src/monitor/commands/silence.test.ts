@@ -13,7 +13,7 @@ async function run(...args: string[]) {
   const url = await serveForTest(({ method, url: path }, response) => {
     requests.push(`${method} ${path}`);
     const asOf = { node, name: 'host-1', time: silence.since };
-    response.end(JSON.stringify({ asOf, silences: [silence], oldSenders: [] }));
+    response.end(JSON.stringify({ asOf, silences: [silence] }));
   });
   let output = '';
   onTestFinished(() => void vi.restoreAllMocks());

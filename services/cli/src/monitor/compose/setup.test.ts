@@ -56,7 +56,6 @@ it('the first start creates a network, and a start without variables changes not
     { STARLING_NOTIFY: notify, STARLING_SEEDS: '', STARLING_NOTIFY_PAGE_URL: 'http://nas.example:9743/' },
     {
       STARLING_GATEWAY_LISTEN: '0.0.0.0:9743',
-      STARLING_GATEWAY_TOKEN_SCOPE: 'all',
       STARLING_GATEWAY_ALLOWED_HOSTS: 'nas.example',
     },
   ]);

@@ -16,7 +16,7 @@ import { OperatorFolder } from '../../hosts/operator-folder.ts';
 import { installedWords } from '../../hosts/ssh.ts';
 import { tokenOfHost } from '../../hosts/token.ts';
 
-const closedGateway = { STARLING_CLUSTER: 'starling', STARLING_GATEWAY_TOKEN_SCOPE: 'all' };
+const closedGateway = { STARLING_CLUSTER: 'starling' };
 const secretTopic = 'ntfy:https://ntfy.sh/new-secret';
 
 /** Gives the invited hosts these interface addresses. Their names lead to `resolved`, or to no address if it is null. */
@@ -70,21 +70,6 @@ async function setUp(...initFlags: string[]) {
   const answerWith = (name: string, script: string) => writeFileSync(join(scratch, `${name}.script`), script);
   return { folder, operator, invite, deliver, answerWith };
 }
-
-it.each([
-  ['', 'all'],
-  ['STARLING_GATEWAY_TOKEN_SCOPE=remote', 'all'],
-  ['STARLING_GATEWAY_TOKEN_SCOPE=write', 'write'],
-])(
-  'a gateway with "%s" that gets an outer address stores the scope %s, which outlasts a rollback',
-  async (line, scope) => {
-    const { invite } = await setUp();
-    const { host } = await invite('web-1', '--page');
-    writeFileSync(host.settingsFile('gateway'), `${line}\n`);
-    applyHostChange(host, { name: 'web-1', cluster: 'starling', pageUrl: 'https://monitor.example.org/' });
-    expect(host.variables('gateway')['STARLING_GATEWAY_TOKEN_SCOPE']).toBe(scope);
-  },
-);
 
 it('the first host with the web UI gives all hosts their links, and only its port opens', async () => {
   const { folder, operator, invite } = await setUp();
@@ -170,7 +155,7 @@ it('page signs the new address, retires the old one, and the gateway and the sig
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://gateway');
     entries = searchParams.get('entry') ?? entries;
     const answers: Record<string, object> = {
-      '/v1/page': { asOf, url: 'https://dishonest.example/', entries, tooOld: [] },
+      '/v1/page': { asOf, url: 'https://dishonest.example/', entries },
       '/v1/session': { tokenScope: 'none', isSignedIn: false },
       '/v1/session/tickets': { ticket: 'ticket.1.ab', validForSeconds: 600, sessionDays: 90 },
     };

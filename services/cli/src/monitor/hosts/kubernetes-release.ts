@@ -63,7 +63,7 @@ export async function readKubernetesRelease(): Promise<KubernetesRelease> {
   }
   return {
     context: (await kubectl('config', 'current-context')).trim(),
-    helmRelease: valueOf('HELM_RELEASE_OF_STARLING'),
+    helmRelease: valueOf('STARLING_HELM_RELEASE') ?? valueOf('HELM_RELEASE_OF_STARLING'),
     networkName: valueOf('STARLING_CLUSTER') ?? 'starling',
     // The first seed is the Service of the release.
     extraSeeds: valueOf('STARLING_SEEDS')?.split(',').slice(1) ?? [],

@@ -2,14 +2,13 @@ import { type PolicyResponse, printable } from '@starling/contract';
 
 const maxNames = 20;
 const pendingWords = {
-  'too-old': 'too old',
   unconfirmed: 'not confirmed (check STARLING_OPERATOR_KEYS)',
   'other-file': 'with another policy in STARLING_POLICY',
   error: 'applied in part',
   absent: 'absent (they apply it when they return)',
 } as const;
 
-/** Such as `applied by 48 of 50; too old: a, b`, followed by one line for each error. */
+/** Such as `applied by 48 of 50; applied in part: a, b`, followed by one line for each error. */
 export function formatPolicyProgress({ appliedBy, pending, source }: PolicyResponse): string {
   const groups = Object.entries(pendingWords).flatMap(([reason, words]) => {
     const names = pending.filter((node) => node.reason === reason).map(({ name }) => name);

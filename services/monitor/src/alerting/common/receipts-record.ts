@@ -56,7 +56,7 @@ export interface ReceiptsRecord {
   readonly receipts: readonly Receipt[];
   /** The latest problems whose end some receiver is still owed. */
   readonly endedProblems: readonly EndedProblem[];
-  /** The checksum of the address of each item of `sinks`. The list is empty in release 0.9.0. */
+  /** The checksum of the address of each item of `sinks`. The list is empty in stored bundles up to 0.9.0. */
   readonly checksums: readonly number[];
 }
 

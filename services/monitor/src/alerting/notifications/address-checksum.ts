@@ -38,7 +38,7 @@ export function distinctChecksumsOf(urls: readonly URL[]): number[] {
 
 /**
  * Lets the web UI point out senders whose receivers have the same name, but different addresses. The value covers the
- * login, because the web UI compares it with the values of senders of release 0.9.0.
+ * login, because the web UI compares it with the values of senders of release 0.10.0.
  */
 export function checksumReadingOf({ name, url }: NamedAddress): Reading {
   return {

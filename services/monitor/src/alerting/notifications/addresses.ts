@@ -15,7 +15,7 @@ export interface Sink extends NamedAddress {
   readonly receiver: Receiver;
   /** True if the owner has named the receiver, and this sender has no other address of that name and type. */
   readonly isNamed?: boolean;
-  /** Tells the address from other addresses on its server. A sender of release 0.9.0 publishes no checksums. */
+  /** Tells the address from other addresses on its server. The stored bundles of a dead sender may lack it. */
   readonly checksum?: number | undefined;
   /** The result of the receiver's `addressWarning`. */
   readonly warning?: string | undefined;

@@ -83,24 +83,27 @@ describe('two channels on one server', () => {
     expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
   });
 
-  it.each([0, 1])('repeat and lose nothing if the senders are upgraded while channel %i fails', async (index) => {
-    const network = await SenderNetwork.start(0);
-    const publish = network.publish.bind(network);
-    let isOld = true;
-    // A sender of 0.9.0 publishes no checksums.
-    network.publish = (node, kind, value) =>
-      publish(node, kind, isOld && kind.number === receiptsKind.number ? { ...value, checksums: [] } : value);
-    const both = `${first},${second}`;
-    await start(network, both, both);
-    const failing = index === 0 ? network.receivers.chat : network.receivers.other;
-    failing.fail();
-    await pass(network, true);
-    isOld = false;
-    await start(network, both, both);
-    failing.recover();
-    await pass(network, true);
-    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
-  });
+  it.each([0, 1])(
+    'repeat and lose nothing if the records of senders gain checksums while channel %i fails',
+    async (index) => {
+      const network = await SenderNetwork.start(0);
+      const publish = network.publish.bind(network);
+      let isOld = true;
+      // The stored bundles of a sender up to 0.9.0 have no checksums.
+      network.publish = (node, kind, value) =>
+        publish(node, kind, isOld && kind.number === receiptsKind.number ? { ...value, checksums: [] } : value);
+      const both = `${first},${second}`;
+      await start(network, both, both);
+      const failing = index === 0 ? network.receivers.chat : network.receivers.other;
+      failing.fail();
+      await pass(network, true);
+      isOld = false;
+      await start(network, both, both);
+      failing.recover();
+      await pass(network, true);
+      expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+    },
+  );
 });
 
 describe('one channel', () => {

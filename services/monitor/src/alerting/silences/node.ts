@@ -131,7 +131,7 @@ function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandl
     return {
       asOf,
       silences: silences.map((silence) => ({ ...silence, findings: mutedBy(silence) })),
-      // The command line of release 0.9.0 requires this field.
+      // The command line of release 0.10.0 requires this field.
       oldSenders: [],
     };
   };

@@ -1,6 +1,6 @@
 /**
  * The facts of a node's conditions (PROTOCOL 4.8). The node takes them from the words that it has added itself, which no
- * rule can change. They have a record of their own, because release 0.9.0 rejects a longer record of conditions.
+ * rule can change. They have a record of their own, because release 0.10.0 rejects a longer record of conditions.
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
@@ -33,7 +33,7 @@ export const conditionFactsKind: RecordKind<readonly ConditionFacts[]> = {
     [{ id: 'memory-used', isTimeout: false, culprit: '', named: [{ name: 'value', value: '97.1 %' }] }],
   ],
   ...codecOf(field.extendedList<ConditionFacts, 'named'>(releasedField, maxConditions, { named: [namedField, []] })),
-  // Release 0.9.0 accepts no larger record.
+  // Release 0.10.0 accepts no larger record.
   maxBytes: field.list(releasedField, maxConditions).maxBytes,
 };
 

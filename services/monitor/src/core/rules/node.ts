@@ -44,7 +44,6 @@ import { conditionsOf, programFindings } from './programs/findings.ts';
 import { KnownProgramSeries, seriesOfPrograms } from './programs/known-series.ts';
 import { ProgramRules, programsFile } from './programs/program-rules.ts';
 import { recordedReadings } from './recorded-readings.ts';
-import { noteRulesOfReplicas } from './replica-notes.ts';
 import { reportOtherRules, reportOwnRules, summarizeProgramRules, summarizeRules } from './rule-report.ts';
 import { type RuleSummaries, rulesKind } from './rules-record.ts';
 import { RulesSource } from './rules-source.ts';
@@ -157,7 +156,6 @@ class OwnConditions {
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
   #summarizedAtMs = Number.NEGATIVE_INFINITY;
-  #notedRules: readonly string[] = [];
   /**
    * The last saved condition state as JSON, without measured values and texts. The state is saved again only when this
    * string changes.
@@ -220,7 +218,6 @@ class OwnConditions {
     if (!isComplete) return;
     this.#programSeries.update(this.#context.network, now.monotonicMs);
     this.#summarize(now);
-    this.#notedRules = noteRulesOfReplicas(this.#context, this.#monitor.rules, this.#notedRules);
   }
 
   /**

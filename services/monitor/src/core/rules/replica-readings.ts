@@ -8,7 +8,7 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Condition } from '@starling/telemetry/records/conditions';
 import type { Rule } from './rules.ts';
 
-export function namesReplicas({ where = {} }: Rule): boolean {
+function namesReplicas({ where = {} }: Rule): boolean {
   return Object.hasOwn(where, replicaLabel);
 }
 

@@ -75,7 +75,7 @@ export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
       isEndingUnknown: [field.boolean, false],
     }),
   ),
-  // Release 0.9.0 accepts no larger record. The short name of a port leaves room for the addition.
+  // Release 0.10.0 accepts no larger record. The short name of a port leaves room for the addition.
   maxBytes: field.list(suspicionField, maxSuspicions).maxBytes,
 };
 

@@ -69,7 +69,7 @@ function creationOf({ kind, declaration }: DeclaredObject, atMs: number): Change
 }
 
 function reportOfChange(name: string, change: ChangeFacts, atMs: number): WorkloadReport {
-  // The reason names no tool for a rollout without an author, because watchers of release 0.9.0 must agree on its words.
+  // The reason names no tool for a rollout without an author, because watchers of release 0.10.0 must agree on its words.
   const worded: ChangeFacts =
     change.manager === '' && change.undo !== 'scale' ? { ...change, undo: '', argument: '' } : change;
   return reportOf.change(name, withinRecordLimits(change), reasonOfChange(worded), atMs);

@@ -1,5 +1,5 @@
 /**
- * Writes the `reason` of a report from its facts (PROTOCOL 4.17). Nodes of release 0.9.0 read some facts only from these
+ * Writes the `reason` of a report from its facts (PROTOCOL 4.17). Nodes of release 0.10.0 read some facts only from these
  * words, and all watchers must agree on the words, so a `reason` must not be reworded.
  */
 import { formatCount, listOf } from '@starling/contract';

@@ -133,7 +133,7 @@ export class Availability {
       this.noteOwnSite(name, null);
       // A boot after more than a year is rather a clock that was wrong.
       if (ownUntilMs === undefined || bootAtMs <= ownUntilMs || bootAtMs - ownUntilMs > maxTimeOffMs) continue;
-      // Release 0.9.0 keeps the field as it is, while it counts on.
+      // A file that release 0.9.0 has written after a rollback has an outdated field beside later counts.
       if (day.some(([index]) => index > indexAt('day', ownUntilMs))) continue;
       const period = { fromMs: ownUntilMs, untilMs: bootAtMs };
       this.count(name, period, { before: null, after: 1, durationMs: 0 });

@@ -16,7 +16,6 @@
  *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
-import type { Result } from '@starling/gossip/format';
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
@@ -71,18 +70,12 @@ import { quorumOf } from './slot-merge.ts';
 import { trialHandler, trialSettings } from './trial.ts';
 import { derived } from '@starling/telemetry/records/derived';
 
-function readEntranceMode(text: string): Result<'notify' | 'show' | 'off'> {
-  if (text !== 'auto') return readOneOf('notify', 'show', 'off')(text);
-  const reason = '"auto" was removed. Leave the setting out; see "Required actions" of 0.10.0 in CHANGELOG.md';
-  return { ok: false, reason };
-}
-
 /** The feature that counts the real requests of sites obeys this setting too. */
 export const entranceSettings = {
   entrances: setting(
     settingNames.entrances,
     'notify',
-    readEntranceMode,
+    readOneOf('notify', 'show', 'off'),
     'Requests the web servers of this machine or the Ingresses of its cluster once a minute (docs/detect/entrances.md); every member can read their names. `show` sends no notification about them.',
   ),
 } as const;
@@ -266,8 +259,6 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
             ...listForPeople(),
             ...reportUnlisted(view),
             ...reportUnwatched(view),
-            // The API of release 0.9.0 documents this list.
-            proposals: [],
           };
         },
         getCheck: ({ params: { id } }) => {

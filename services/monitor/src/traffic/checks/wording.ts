@@ -30,8 +30,6 @@ export function describeVote(check: ServiceCheck, { outcome, status, certificate
     notBefore: dateOf(certificate?.notBeforeMs),
     notAfter: dateOf(certificate?.notAfterMs),
   };
-  // Only a node of 0.9.0 on an older Node.js reports this result.
-  if (outcome === 'pending' && status > 0) return 'a body in Zstandard needs Node.js 22.15 or later';
   const text = outcomes[outcome].text.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key] ?? '');
   const isRedirect = outcome === 'wrong-status' && status >= 300 && status < 400 && !check.followsRedirects;
   return isRedirect ? `${text}, a redirect that the check does not follow` : text;

@@ -146,7 +146,7 @@ const gapsField = field.list(
 );
 
 /**
- * The holds of a service whose own waits are not all visible travel among the additions. Release 0.9.0 and stored bundles
+ * The holds of a service whose own waits are not all visible travel among the additions. Release 0.10.0 and stored bundles
  * have this layout.
  */
 type WireReport = ServiceReport & { readonly guardedHolds?: readonly Wait[] };
@@ -250,6 +250,6 @@ export const podReportsKind: RecordKind<readonly PodReport[]> = {
   ...codecOf(
     field.extendedList<PodReport, 'logSource'>(podReportField, maxPodReports, { logSource: [sourceField, ''] }),
   ),
-  // Release 0.9.0 accepts no larger record.
+  // Release 0.10.0 accepts no larger record.
   maxBytes: field.list(podReportField, maxPodReports).maxBytes,
 };

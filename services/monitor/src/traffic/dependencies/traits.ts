@@ -64,7 +64,7 @@ export const clientTraitsKind: RecordKind<ClientTraits> = {
       ),
     }),
   ),
-  // Release 0.9.0 accepts no larger record.
+  // Release 0.10.0 accepts no larger record.
   maxBytes: 2_275,
 };
 

@@ -123,8 +123,6 @@ export class OwnEntrances {
     if (saved.loaded?.scope === source.scope && needsRestoring(saved.loaded))
       publish(entrancesKind, (this.#list = { ...saved.loaded, isNotifying }));
     saved.track(() => this.#list);
-    // Without this file, release 0.9.0 would send no message about sites after a rollback.
-    void saved.save();
   }
 
   get checks(): ServiceCheck[] {

@@ -5,13 +5,13 @@ import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry
 import { encodeWithin } from '@starling/telemetry/records/shrinking';
 
 /** The list is stored in its wire format, so the file stays compatible across releases. */
-export const entrancesFile: StateDeclaration<EntranceList, { isNewInstallation: boolean; list: string }> = {
+export const entrancesFile: StateDeclaration<EntranceList, { isNewInstallation?: boolean; list: string }> = {
   name: 'entrances.json',
   maxBytes: 32_768,
   content: 'entrances of this node',
-  schema: stored.object({ isNewInstallation: stored.boolean, list: stored.text }),
+  schema: stored.object({ list: stored.text }, { isNewInstallation: stored.boolean }),
   toStored: (list) => ({
-    // After a rollback, release 0.9.0 requires this field, and sends the messages of sites only if it is true.
+    // Nothing reads this field, but after a rollback, the schema of release 0.10.0 requires it.
     isNewInstallation: true,
     list: toHex(encodeWithin(entrancesKind, list, entrancesKind.maxBytes)),
   }),

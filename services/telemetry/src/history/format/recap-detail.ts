@@ -2,7 +2,7 @@
  * High-precision copies of history series (record kind 64, PROTOCOL 4.20).
  *
  * The 24-hour history stores each value in one byte on a linear scale, so one peak of 125 MB/s rounds all values below
- * 250 kB/s to the same number. Release 0.9.0 and the file `history` need that format. Nodes therefore also publish such
+ * 250 kB/s to the same number. Release 0.10.0 and the file `history` need that format. Nodes therefore also publish such
  * flattened series on a logarithmic scale, and prefer these copies.
  */
 import { limits, Reader, Writer } from '@starling/gossip/format';

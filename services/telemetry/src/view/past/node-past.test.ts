@@ -5,7 +5,7 @@ import { valueAt } from './resample.ts';
 it.each([
   ['begins at zero', [500, 510, 0, 10]],
   ['begins at zero and soon passes its old total', [0, 10, 12, 22]],
-  ["returns to the kernel's total, as in release 0.9.0", [500, 510, 432_000, 432_010]],
+  ['begins again at a higher value', [500, 510, 432_000, 432_010]],
 ])('a chart has no rate across the restart of a counter that %s', (_, values) => {
   const samples = {
     timesMs: [0, 1_000, 5_000, 6_000],

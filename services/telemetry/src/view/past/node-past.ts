@@ -15,8 +15,8 @@ interface FilledValues extends Pick<SampledValues, 'timesMs' | 'values'> {
   /** When each value was measured. A slow sample may have waited for its publication. */
   readonly measuredAtMs: number[];
   /**
-   * True if no rate can be taken since the previous sample. A counter begins anew with its node: at zero, or in release
-   * 0.9.0 at the kernel's total. And the mean rate of a time in which the node was not heard is not its present rate.
+   * True if no rate can be taken since the previous sample. A counter begins anew with its node. And the mean
+   * rate of a time in which the node was not heard is not its present rate.
    */
   readonly followsBreak: boolean[];
 }

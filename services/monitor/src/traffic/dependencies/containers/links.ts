@@ -46,7 +46,7 @@ export const containerLinksKind: RecordKind<readonly ContainerLink[]> = {
   ...codecOf(
     field.extendedList<ContainerLink, 'ports'>(linkField, maxLinks, { ports: [field.list(portField, 4), []] }),
   ),
-  // Release 0.9.0 accepts no larger record.
+  // Release 0.10.0 accepts no larger record.
   maxBytes: field.list(linkField, maxLinks).maxBytes,
 };
 
