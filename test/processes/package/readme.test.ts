@@ -145,7 +145,7 @@ it(
   async () => {
     const [terminal = ''] = await runSteps(demoWalkthrough);
     const [build] = terminal.split('Starting 10 nodes');
-    expect(build).toContain('Building the page: done');
+    expect(build).toContain('Building: done');
     expect(build).not.toMatch(/warn|deprecat|\(!\)|\[[A-Z_]{6,}\]/i);
     expect(terminal).not.toContain('unknown state');
     await waitForAnswer('/', /<script/);
