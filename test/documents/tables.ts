@@ -17,7 +17,7 @@ import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,
 } from '../../services/gateway/src/metrics.ts';
-import { ignoredOptionMetric, jobMetrics } from '../../services/telemetry/src/measuring/job-runs.ts';
+import { ignoredOptionMetric, jobMetrics } from '../../services/telemetry/src/measuring/job-metrics.ts';
 import { addGapMetrics } from '../../services/monitor/src/alerting/gaps/node.ts';
 import { addServiceMetrics } from '../../services/monitor/src/host/consumers/service-series.ts';
 import { addCheckMetrics } from '../../services/monitor/src/traffic/checks/report.ts';

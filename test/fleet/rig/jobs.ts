@@ -1,5 +1,5 @@
 /** Runs a made-up command under `starling job`. The job's file has the real format. */
-import { identifyProcess } from '@starling/telemetry/measuring/job-runs';
+import { identifyProcess } from '../../../services/monitor/src/machine/job-runs.ts';
 import type { JobOptions } from '../../../services/cli/src/monitor/jobs/job-options.ts';
 import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/monitor/jobs/job-state.ts';
 import type { Machine } from './machine.ts';

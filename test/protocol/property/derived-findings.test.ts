@@ -24,7 +24,7 @@ import { machineFindings } from '../../../services/monitor/src/kubernetes/machin
 import { containerFindings as podFindings } from '../../../services/monitor/src/kubernetes/pods/findings.ts';
 import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.ts';
 import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.ts';
-import { derived } from '../../../services/telemetry/src/records/derived.ts';
+import { derived } from '../../../services/monitor/src/platform/derived.ts';
 import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.ts';
 import { restartsKind } from '../../../services/telemetry/src/records/restarts.ts';
 import { stallsKind } from '../../../services/monitor/src/records/stalls.ts';

@@ -10,7 +10,7 @@ import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { FinderView } from './finder-view.ts';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../platform/derived.ts';
 
 /** The kinds of bad answers, the gravest first: a status from 500 on, a visitor who stopped waiting, and a slow answer. */
 export const signs = ['failed', 'left', 'slow'] as const;

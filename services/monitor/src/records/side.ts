@@ -8,7 +8,7 @@
  */
 import { type NodeStatus, placesOf } from '@starling/contract';
 import { cutKind, type LineState } from './cut-record.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../platform/derived.ts';
 import { ownExpiryOf } from './expired-certificates.ts';
 import type { FinderView } from './finder-view.ts';
 import { workloadsKind } from './kubernetes/workloads-record.ts';

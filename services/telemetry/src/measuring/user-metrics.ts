@@ -3,7 +3,7 @@ import { formatCount, maxTimeMs } from '@starling/contract';
 import { join } from 'node:path';
 import type { Files } from '../machine/files.ts';
 import { setImmediate } from 'node:timers/promises';
-import { jobMetrics, openRunMetric } from './job-runs.ts';
+import { jobMetrics, openRunMetric } from './job-metrics.ts';
 import {
   chooseExponent,
   fitsSample,

@@ -1,13 +1,5 @@
 /** Finds a node in a list of nodes, and tells whether a node is present. */
 import { findNodes, type NodeStatus, ProblemError } from '@starling/contract';
-import { derived } from '../records/derived.ts';
-
-const indexById = derived((nodes: readonly NodeStatus[]) => new Map(nodes.map((node) => [node.id, node])));
-
-/** Returns the node with this id. All callers share one index of the list, so a lookup does not visit every node. */
-export function nodeById(nodes: readonly NodeStatus[], id: string): NodeStatus | undefined {
-  return indexById(nodes).get(id);
-}
 
 /**
  * Returns the node that a request to the API names.

@@ -25,15 +25,6 @@ export interface BlindSpot {
   readonly isLost?: boolean;
 }
 
-/** The blind spots of the scan for changed files, which the report of an incident repeats. */
-export const scanBlindSpots = { partial: 'changes of some files', whole: 'changes of files' } as const;
-
-/** The blind spot of a node that sends no probes. */
-export const unprobedSubject = 'sites and DNS resolvers';
-
-/** The subjects of the blind spots that stand for the main collectors, by the name of the collector. */
-export const coreSubjects = { cpu: 'CPU', memory: 'memory', filesystem: 'disks' } as const;
-
 /** A gap becomes a loss after this time, which an upgrade, a redeployment or a boot does not reach. */
 export const lossDelayMs = 5 * 60_000;
 /** A source counts as watched once its reads have succeeded for this time. */
@@ -220,19 +211,6 @@ export function noteBlindSpot(
 ): void {
   if (reason === null) owner.blindSpots.withdraw(what);
   else owner.blindSpots.set(what, reason, reasonName);
-}
-
-export interface WatchedSources {
-  has(name: string): boolean;
-  add(name: string): void;
-}
-
-/** Returns the sources of one kind, such as the logs of units, that this node has read in this run or an earlier run. */
-export function watchedSourcesOf(owner: Owner, kind: string): WatchedSources {
-  return {
-    has: (name) => owner.blindSpots.wasWatched(`${kind} of ${name}`),
-    add: (name) => owner.blindSpots.markWatched(`${kind} of ${name}`),
-  };
 }
 
 /** Lists the unwatched part of a source whose other parts have just been read. The loss of a read part sends a warning. */

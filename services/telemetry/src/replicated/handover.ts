@@ -3,7 +3,7 @@
  *
  * Every node derives that past from the gossip, and stores it as the state of a feature. So the loss of a machine loses
  * nothing, and needs no drain. Only a node that is new or was away lacks a part. Whenever a node finds its first peer or
- * returns from a long stall, it therefore fetches the copies of a few peers, and each feature merges these copies into its state (confirmed-entries.ts).
+ * returns from a long stall, it therefore fetches the copies of a few peers, and each feature merges these copies into its state.
  * Some states are also fetched when a split has healed. Nothing is sent at other times.
  */
 import type { EngineEvent, NodeId } from '@starling/gossip';

@@ -21,7 +21,7 @@ export interface SeriesReading {
   readonly readAtMs?: number;
   /** Sources share the room of the store evenly when it is full. Examples are `services`, `sites` and `app shop/api`. */
   readonly source: string;
-  /** The name of the container or pod that has this series at present (replica-numbers.ts). */
+  /** The name of the container or pod that has this series at present. */
   readonly replica?: string;
   /** True if the source has left out other series of this metric, as beyond a limit. */
   readonly isCut?: boolean;

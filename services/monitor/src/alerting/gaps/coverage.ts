@@ -18,7 +18,8 @@ import {
 } from '@starling/contract';
 import type { Authority } from '@starling/runtime/certificates';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import { blindSpotsKind, coreSubjects, unprobedSubject } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { coreSubjects, unprobedSubject } from '../../records/gap-subjects.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { outsideProbersOf } from '../../core/policy/outside-probers.ts';
@@ -43,7 +44,8 @@ import {
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.ts';
-import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
+import { isPresent } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 
 /** What the given machines are expected to have. */
 export interface Expected {

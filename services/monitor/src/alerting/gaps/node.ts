@@ -13,7 +13,7 @@
  */
 import { countGaps, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
-import { noteUngossiped } from '@starling/telemetry/measuring/ungossiped';
+import { noteUngossiped } from './ungossiped.ts';
 import type { SightMemory } from '@starling/telemetry/records/blind-spots';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Provider } from '../../core/feature/feature.ts';
@@ -22,7 +22,7 @@ import { type StateDeclaration, stored } from '@starling/telemetry/feature/state
 import { Coverage, coverageHandlers, type CoverageSources } from './coverage.ts';
 import { sightFindings } from './findings.ts';
 import type { Gap } from './gap.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 export const sightFile: StateDeclaration<SightMemory> = {
   name: 'sight.json',

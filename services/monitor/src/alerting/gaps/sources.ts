@@ -10,8 +10,10 @@ import {
   quietReasons,
 } from '@starling/contract';
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
-import { blindSpotsKind, coreSubjects } from '@starling/telemetry/records/blind-spots';
-import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
+import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { coreSubjects } from '../../records/gap-subjects.ts';
+import { isPresent } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { containerStatesKind } from '../../records/container-states.ts';

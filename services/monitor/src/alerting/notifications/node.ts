@@ -38,7 +38,7 @@ import { listReceivers } from './routing.ts';
 import { startSenderMemory } from './sender-memory.ts';
 import { emptyState, notificationState, recoverState } from './stored-state.ts';
 import { type Gaps, startWelcome, welcomeSettings } from './welcome.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const path = readPath;
 

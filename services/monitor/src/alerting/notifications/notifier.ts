@@ -7,7 +7,7 @@ import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { KnownNetwork, OwnNode } from '@starling/telemetry/feature/feature';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import type { FindingResults, Needs } from '../../core/feature/needs.ts';
-import { majorityClockOf } from '@starling/telemetry/replicated/member-entries';
+import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';
 import { receiverNameOf, type Sink } from './addresses.ts';
 import { LostSenders, mayBeOfBrokenLine } from './broken-line.ts';
 import { type Delivery, DeliveryError, type QueuedItem, queueLimits } from './delivery-queue.ts';

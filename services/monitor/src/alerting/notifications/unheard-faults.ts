@@ -10,7 +10,7 @@ import type { FindingResults } from '../../core/feature/needs.ts';
 import type { PolicyInForce } from '../../core/policy/policy.ts';
 import { isSelected } from '../../core/policy/selector.ts';
 import { cutKind, maxUnheardFaults, type UnheardFault } from '../../records/cut-record.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import { notificationsKind } from '../../records/notification-records.ts';
 import { isHeard } from '../../records/side.ts';
 import { needsLine } from './broken-line.ts';

@@ -2,7 +2,7 @@
 import { joinsOneService, placesOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../findings/finder.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { hostOfReplica } from './replica-hosts.ts';
 import {
   type GraphPart,

@@ -1,6 +1,6 @@
 /** Finds the node that stands for the machine on which a replica runs. */
 import { isReplica, machineOf, type NodeStatus } from '@starling/contract';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const nodesByMachine = derived(
   (nodes: readonly NodeStatus[]) =>

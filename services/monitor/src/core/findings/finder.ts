@@ -20,7 +20,7 @@ import { type SubjectId, subjectId } from '../causes/subject.ts';
 import type { FinderView, NetworkSnapshot } from '../../records/finder-view.ts';
 import type { Phrases } from './finding-kind.ts';
 import { kindOf } from './finding-kinds.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import { withExpiredCertificates } from '../../records/expired-certificates.ts';
 import { withPatience } from '../../records/stalls.ts';
 import { type Quiet, quietOf } from './quiet.ts';

@@ -7,7 +7,7 @@
  * no inputs, and cannot forget one.
  */
 import type { AsOf, NodeStatus } from '@starling/contract';
-import { setEvaluator } from '@starling/telemetry/records/derived';
+import { setEvaluator } from '../../platform/derived.ts';
 import { type FinderView, finderViewOf } from './finder.ts';
 import { StableStatuses } from './stable-statuses.ts';
 

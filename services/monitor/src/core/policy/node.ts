@@ -35,7 +35,7 @@ import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusK
 import { referencesIn } from './references.ts';
 import { ruleSettingsOf } from './rule-settings.ts';
 import type { Finder } from '../findings/finder.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...operatorKeySettings,

@@ -1,6 +1,6 @@
 /** Chooses the nodes that request the public names of a cluster's sites, among the nodes whose owner has consented. */
 import type { NodeId } from '@starling/gossip/format';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
 import { workloadsKind } from '../../records/kubernetes/workloads-record.ts';
 import type { FinderView } from '../findings/finder.ts';

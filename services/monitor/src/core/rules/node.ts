@@ -50,7 +50,7 @@ import { RulesSource } from './rules-source.ts';
 import { conditionsFile, withoutEarlierLoad } from './saved-conditions.ts';
 import { unmatchedRuleFindings } from './unmatched-rules.ts';
 import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...renewalSettings,

@@ -1,7 +1,7 @@
 /** The series of one application on this machine. Each replica keeps its own values, and only a reader combines them. */
 import { groupBy, inTurns } from '@starling/contract';
 import { chooseExponent, metricId, type MetricDefinition } from '@starling/gossip';
-import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
+import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import { RisingTotal } from './rising-total.ts';
 
 export interface Sample {

@@ -4,7 +4,7 @@
  */
 import { decodeContainer, decodeUnit, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
-import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
+import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { ListedContainer } from '../../machine/engine-api.ts';

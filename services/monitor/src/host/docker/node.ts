@@ -27,7 +27,7 @@ import type { Workload } from '../../machine/workloads.ts';
 import { afterBoot, ExpectedServices } from './expected-services.ts';
 import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.ts';
 import { containerRunsFile, type StoredRuns } from './stored.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = { ...consumerSettings, ...graceSettings } as const;
 

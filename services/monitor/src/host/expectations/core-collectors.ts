@@ -1,6 +1,6 @@
 /** The line that says what is watched begins with CPU, memory and disks. That is true only while their collectors work. */
 import type { GapReasonName } from '@starling/contract';
-import { coreSubjects } from '@starling/telemetry/records/blind-spots';
+import { coreSubjects } from '../../records/gap-subjects.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 
 /** Returns for each of the three subjects why it is not measured, or null. */

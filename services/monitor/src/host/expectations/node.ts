@@ -42,7 +42,7 @@ import { ResolverObserver } from './resolvers.ts';
 import { RetireRequests, retireRequestsFile, retireSubject } from './retire-requests.ts';
 import { withServiceFacts } from './service-facts.ts';
 import { expectationsFile, type StoredExpectations } from './stored.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...expectationSettings,

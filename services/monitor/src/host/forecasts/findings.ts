@@ -4,7 +4,7 @@ import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } fr
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { completeFinding, type FinderView } from '../../core/findings/finder.ts';
 import { conditionFindings } from '../../core/rules/findings.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { withQuietIf } from '../../core/findings/quiet.ts';
 
 const brokenFileSystem = ['filesystem-read-only', 'mount-failing'];

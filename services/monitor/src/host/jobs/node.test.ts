@@ -5,7 +5,8 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import { contextOf } from '../../core/feature/context.fixture.ts';
 import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { jobsFeature } from './node.ts';
-import { identifyProcess, jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-runs';
+import { identifyProcess } from '../../machine/job-runs.ts';
+import { jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-metrics';
 
 const stat = (state: string, startTicks: number): string => `7 (a) b) ${state} ${'0 '.repeat(18)}${startTicks} 0`;
 const killed = 'The job backup did not finish: its run from 2026-01-01 00:00 UTC was killed';

@@ -12,7 +12,8 @@ import type { Feature } from '../../core/feature/feature.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { isAbsence, orUnknown, ReadError } from '@starling/telemetry/machine/errors';
 import { SustainedSet } from '../../platform/sustained.ts';
-import { type Liveness, livenessOf, openRunMetric, type ProcFiles } from '@starling/telemetry/measuring/job-runs';
+import { type Liveness, livenessOf, type ProcFiles } from '../../machine/job-runs.ts';
+import { openRunMetric } from '@starling/telemetry/measuring/job-metrics';
 
 interface OpenRun {
   readonly job: string;

@@ -30,7 +30,7 @@ import { Leases } from './leases.ts';
 import { ClusterProber } from './prober.ts';
 import { healthFile } from './saved-health.ts';
 import { currentViewOf } from '../../core/findings/finder.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...probeSettings,

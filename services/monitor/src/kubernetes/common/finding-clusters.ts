@@ -3,7 +3,7 @@ import { factsOf, type Finding, kubernetesClusterOf } from '@starling/contract';
 import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import type { FinderView } from '../../records/finder-view.ts';
 import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 
 /** Adds the field `kubernetesCluster`. A typed check gets no cluster, because its probers are not its target. */
 export function withKubernetesClusters(findings: readonly Finding[], view: FinderView): readonly Finding[] {

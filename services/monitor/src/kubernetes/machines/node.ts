@@ -19,7 +19,7 @@ import { kubeletGraph, machineFindings, reviewAbsences } from './findings.ts';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.ts';
 import { schedulingHandler } from './scheduling.ts';
 import { watchMachines } from './watcher.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...containerSettings,

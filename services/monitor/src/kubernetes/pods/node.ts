@@ -17,7 +17,7 @@ import { type ContainerProblem, containersKind } from './record.ts';
 import { RestartTracker } from './restarts.ts';
 import { containerSettings } from '../../platform/kubernetes/settings.ts';
 import { ThrottlingTracker } from './throttling.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const scanIntervalMs = 30_000;
 

@@ -35,7 +35,7 @@ import { noPods, WorkloadListing } from './listing.ts';
 import { WorkloadReporter } from './reporter.ts';
 import { dnsCheck } from './services.ts';
 import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...daemonSetSettings,

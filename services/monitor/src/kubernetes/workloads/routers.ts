@@ -9,7 +9,7 @@ import { wakesBackend } from '../../records/entrances/declaration.ts';
 import { controllerNames } from '../../records/entrances/unwatched.ts';
 import { type ApplicationMap, applicationMapOf } from '../../records/kubernetes/pod-edges.ts';
 import { reportedService } from '../../records/kubernetes/reported-clusters.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const controllersOf = derived((view: FinderView): ReadonlySet<string> => {
   const names = [...controllerServices(view), ...controllerNames(view)];

@@ -22,7 +22,7 @@ import { type NodeId, truncateText } from '@starling/gossip/format';
 import { hostOfReplica } from '../../core/causes/replica-hosts.ts';
 import { placeSubjectOf } from '../../core/causes/subject.ts';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { type FinderView, type FindingDraft, runFinders } from '../../core/findings/finder.ts';
 import { problemLimits } from '../../core/incidents/problem.ts';
 import { isShutOut } from '../../records/expired-certificates.ts';

@@ -15,7 +15,7 @@ import type { Provider } from '../../core/feature/feature.ts';
 import { crashLoopFindings, withReasonOfReturn } from './findings.ts';
 import { restartsKind } from '@starling/telemetry/records/restarts';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 interface Offers {
   /** Adds to a resolved absence why the node was absent. Returns other findings unchanged. */

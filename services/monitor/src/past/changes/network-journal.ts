@@ -5,7 +5,7 @@
 import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import type { PlacedChange } from './change-types.ts';
 import { clusterChanges } from './cluster-changes.ts';
 import { type JournalEntry, type JournalRecord, journalKind } from './record.ts';

@@ -7,7 +7,7 @@
  */
 import { TokenBucket } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import { scanBlindSpots } from '@starling/telemetry/records/blind-spots';
+import { scanBlindSpots } from '../../records/gap-subjects.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { purposeOf } from '../../machine/unit-names.ts';

@@ -1,6 +1,7 @@
 /** Collects the evidence of each incident while the network still has it, and saves the evidence. */
 import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/contract';
-import { blindSpotsKind, scanBlindSpots } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { scanBlindSpots } from '../../records/gap-subjects.ts';
 import { parseSubject } from '../../core/causes/subject.ts';
 import type { Graph } from '../../core/causes/graph.ts';
 import { endOf } from '../../core/incidents/incident.ts';

@@ -7,7 +7,8 @@ import { maxNoteBytes, printable, ProblemError, rejectRequest } from '@starling/
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
+import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';
+import { replicateMemberEntries } from '../../core/replicated/member-entries.ts';
 import { fittingNotes, type Note, notesFile } from './kept.ts';
 import { noteIdOf, withoutWithdrawn } from './note-ids.ts';
 import { encodeNote, incidentNotesKind, noteLifetimeMs, noteOfEntry, writeIdOf } from './record.ts';

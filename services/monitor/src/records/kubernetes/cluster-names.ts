@@ -1,6 +1,6 @@
 /** Connects the scope by which records identify a Kubernetes cluster with the name that its owner has given the cluster. */
 import { groupBy, kubernetesClusterOf, type NodeStatus } from '@starling/contract';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import type { FinderView } from '../finder-view.ts';
 import { machinesKind } from './machines-record.ts';
 

@@ -7,7 +7,7 @@ import { codecOf, field } from '@starling/telemetry/records/fields';
 import { portField } from '../served-ports.ts';
 import { append } from './agreement.ts';
 import { firstItems } from '@starling/telemetry/records/shrinking';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import { isFailing, type Use } from '../used-ports.ts';
 
 export interface ServiceUse extends Pick<Use, 'port' | 'state' | 'sinceMs' | 'isRefused' | 'awaitsServer'> {

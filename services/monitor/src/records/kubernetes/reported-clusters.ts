@@ -1,5 +1,5 @@
 /** The workloads, Services and machines of each Kubernetes cluster, as far as the watchers of the cluster agree. */
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import type { FinderView } from '../finder-view.ts';
 import { agreeOnReports, membersByScope } from './agreement.ts';
 import { machinesKind } from './machines-record.ts';

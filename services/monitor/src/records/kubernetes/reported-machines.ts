@@ -6,7 +6,7 @@ import { groupBy, type NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder-view.ts';
 import { agreeOnReports, membersByScope } from './agreement.ts';
 import { type MachineReport, machinesKind } from './machines-record.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 export interface ReportedMachine extends MachineReport {
   readonly scope: string;

@@ -10,7 +10,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import { outcomes } from '../../platform/probes/outcomes.ts';
 import { expiringFromMs } from '../../platform/probes/certificate-dates.ts';
 import type { CertificateDates } from '../../platform/probes/probes.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import { restartsKind } from '@starling/telemetry/records/restarts';
 import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.ts';
 import { adaptToEntrance, routingFindings } from '../entrances/entrance-findings.ts';

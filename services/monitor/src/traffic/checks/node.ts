@@ -62,13 +62,14 @@ import {
   withTimeline,
 } from './report.ts';
 import { entrancesFile } from '../entrances/saved-entrances.ts';
-import { noteBlindSpot, unprobedSubject } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { unprobedSubject } from '../../records/gap-subjects.ts';
 import { reportUnwatched } from '../entrances/unwatched-report.ts';
 import { votesFile } from './saved-votes.ts';
 import { maxSecretsBytes, Secrets } from './secrets.ts';
 import { quorumOf } from './slot-merge.ts';
 import { trialHandler, trialSettings } from './trial.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 /** The feature that counts the real requests of sites obeys this setting too. */
 export const entranceSettings = {

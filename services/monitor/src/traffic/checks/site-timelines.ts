@@ -10,7 +10,7 @@ import type { PassSeries } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { median } from '../../core/verdicts/attempts.ts';
 import type { Verdict } from '../../core/verdicts/verdict.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import {
   alarmsIn,
   type PlacedCounter,

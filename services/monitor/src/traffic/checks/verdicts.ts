@@ -6,7 +6,7 @@
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import type { Assignment } from './assignment.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import { outsideProbersOf } from '../../core/policy/outside-probers.ts';

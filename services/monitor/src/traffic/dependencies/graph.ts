@@ -10,7 +10,7 @@ import {
   subjectId,
 } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { servedPortsKind, tagOf } from '../../records/served-ports.ts';
 import { serviceReportsKind } from '../common/service-reports.ts';

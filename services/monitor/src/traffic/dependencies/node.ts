@@ -31,7 +31,7 @@ import { LocalServices } from './local-services.ts';
 import { learnPodEdges } from './pods.ts';
 import { dependenciesFile } from './stored.ts';
 import { Watcher } from './watcher.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   dependencies: setting(

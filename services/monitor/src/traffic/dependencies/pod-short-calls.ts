@@ -5,7 +5,7 @@
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { podEdgesKind, type ShortCall } from '../../records/kubernetes/pod-edges.ts';
 
 /** Returns a function that lists the short calls of the other live nodes in a view. */

@@ -8,7 +8,8 @@
  * probers list the gap. A minority casts no doubt, since one firewalled or lying member could otherwise hide an outage.
  */
 import { gapReasonOf, groupBy, type NodeStatus } from '@starling/contract';
-import { blindSpotsKind, noteBlindSpot, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind, noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { watchedSourcesOf } from '../../records/gap-subjects.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { currentViewOf } from '../../core/findings/finder.ts';
 import type { Needs } from '../../core/feature/needs.ts';

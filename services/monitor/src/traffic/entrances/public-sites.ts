@@ -11,7 +11,7 @@ import { groupBy } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';

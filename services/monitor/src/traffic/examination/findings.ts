@@ -6,7 +6,7 @@ import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { localServicesKind } from '../common/local-services-record.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { hasSignOfFault, serviceReportsKind } from '../common/service-reports.ts';

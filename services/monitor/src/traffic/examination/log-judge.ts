@@ -6,7 +6,7 @@
  * are counted (log-patterns.ts).
  */
 import { BoundedMap } from '@starling/gossip';
-import type { WatchedSources } from '@starling/telemetry/records/blind-spots';
+import type { WatchedSources } from '../../records/gap-subjects.ts';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { known, type Result, type Unknown, unknown } from '@starling/telemetry/machine/files';

@@ -5,7 +5,7 @@ import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import {
   areUnusual,
   type ErrorLine,

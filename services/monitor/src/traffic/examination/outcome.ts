@@ -1,6 +1,6 @@
 /** Decides what has become of a finding about a service that kept a client waiting. */
 import { factsOf, type Finding } from '@starling/contract';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import type { KindEnds, Verdict } from '../../core/incidents/problem.ts';
 import type { FinderView } from '../../records/finder-view.ts';
 import { serviceReportsKind } from '../common/service-reports.ts';

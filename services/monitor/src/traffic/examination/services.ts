@@ -4,7 +4,7 @@ import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
-import { nodeById } from '@starling/telemetry/members/find-node';
+import { nodeById } from '../../platform/node-by-id.ts';
 import { applicationMapOf } from '../../records/kubernetes/pod-edges.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';
 import {

@@ -6,7 +6,7 @@ import { formatCount, formatMs, formatRoundSpan, groupBy, inState, timeless } fr
 import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import { isFailing } from '../../records/entrances/record.ts';
 import {

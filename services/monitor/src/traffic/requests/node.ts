@@ -53,7 +53,7 @@ import { addRequestMetrics, RequestSeries } from './series.ts';
 import type { SourcePlan } from './sources.ts';
 import { describeSitesBesideClosed, UncountedSites } from './uncounted-sites.ts';
 import { openUsualShares, type UsualOf } from './usual-shares.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../platform/derived.ts';
 
 const settings = {
   ...checkSettings,

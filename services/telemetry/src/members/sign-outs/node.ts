@@ -11,7 +11,7 @@
 import { ProblemError, rejectRequest, type SignOutsResponse } from '@starling/contract';
 import type { Feature, NoSettings } from '../../feature/feature.ts';
 import type { Needs } from '../../feature/needs.ts';
-import { majorityClockOf } from '../../replicated/member-entries.ts';
+import { majorityClockOf } from '../../replicated/majority-clock.ts';
 import { replicate } from '../../replicated/node.ts';
 import { signOutsKind } from './record.ts';
 

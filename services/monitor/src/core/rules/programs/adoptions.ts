@@ -1,7 +1,7 @@
 /** Reads from the records of all nodes which node evaluates each program, and what that node has found. */
 import { isProgram, type NodeStatus } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../../platform/derived.ts';
 import type { FinderView } from '../../findings/finder.ts';
 import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.ts';
 

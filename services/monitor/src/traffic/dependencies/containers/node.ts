@@ -12,7 +12,7 @@ import { namespaceEdgesFile } from '../stored.ts';
 import type { Watcher } from '../watcher.ts';
 import { containerLinkGraph, goneContainers } from './links.ts';
 import type { ContainerSource } from './source.ts';
-import { derived } from '@starling/telemetry/records/derived';
+import { derived } from '../../../platform/derived.ts';
 
 /** Every node reads the links, also a node that learns nothing itself. */
 export const containerLinksFeature: Feature = {

@@ -2,20 +2,9 @@
 import type { Replica } from '@starling/network/replicated';
 import type { FeatureContext } from '../feature/feature.ts';
 import type { Needs } from '../feature/needs.ts';
-import type { ReplicatedKind } from './entries.ts';
-import { type ReplicaOptions, replicate } from './node.ts';
+import type { ReplicatedKind } from '@starling/telemetry/replicated/entries';
+import { type ReplicaOptions, replicate } from '@starling/telemetry/replicated/node';
 import { admittedSigners } from './signers.ts';
-
-/** Silences, windows and notes have the time that people meant, even if this machine's clock is wrong. */
-export function majorityClockOf(clock: FeatureContext['clock']): FeatureContext['clock'] {
-  return {
-    ...clock,
-    now: () => {
-      const { monotonicMs, wallMs } = clock.now();
-      return { monotonicMs, wallMs: wallMs - (clock.errorMs?.() ?? 0) };
-    },
-  };
-}
 
 export async function replicateMemberEntries(
   context: FeatureContext & Needs<'isRevoked' | 'noteLapse'>,
