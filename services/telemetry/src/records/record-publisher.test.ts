@@ -1,21 +1,9 @@
-import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
-import { limits } from '@starling/gossip/format';
+import { submissionLimits } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { faultsKind, listKind, Node } from './publishing-node.fixture.ts';
 import { codecOf, field } from './fields.ts';
-import type { RecordKind } from './record-kind.ts';
-import { firstItems, firstItemsOf, isEmptyList } from './shrinking.ts';
-import { blindSpotsKind } from './blind-spots.ts';
-import { hasReservedPlace, RecordPublisher, type RecordPublisherOptions } from './record-publisher.ts';
+import { firstItemsOf } from './shrinking.ts';
 
-type ListKind = RecordKind<readonly string[]>;
-
-function listKind(name: string, number: number, priority: RecordKind['priority']): ListKind {
-  const declared = { name, number, priority, summary: '', examples: [], isEmpty: isEmptyList };
-  return { ...declared, shrinks: firstItems(`some ${name}`), ...codecOf(field.list(field.text(99), 120)) };
-}
-
-const faultsKind = listKind('faults', 900, 'essential');
 const causesKind = listKind('causes', 901, 'essential');
 const rowsKind = listKind('rows', 902, 'normal');
 const pastKind = listKind('past', 903, 'history');
@@ -23,39 +11,6 @@ const pastKind = listKind('past', 903, 'history');
 /** Returns items of 100 bytes each. */
 function items(count: number): string[] {
   return Array.from({ length: count }, (_, index) => String(index).padEnd(99));
-}
-
-class Node {
-  readonly submitted: SubmittedRecord[] = [];
-  readonly payloads = new Map<number, Uint8Array>();
-  readonly publish: RecordPublisher['publish'];
-
-  constructor(options: Partial<RecordPublisherOptions> = {}) {
-    const room = options.room ?? { totalBytes: 10_000, kinds: 10 };
-    const submit = (records: readonly SubmittedRecord[]): void => {
-      this.submitted.push(...records);
-      for (const { kind, payload } of records) this.payloads.set(kind, payload);
-      expect([...this.payloads.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThanOrEqual(
-        room.totalBytes,
-      );
-      expect(this.payloads.size).toBeLessThanOrEqual(room.kinds);
-    };
-    this.publish = new RecordPublisher({
-      kinds: [blindSpotsKind, faultsKind],
-      submit,
-      ...options,
-      room,
-    }).publish;
-  }
-
-  counts(...kinds: ListKind[]): (number | undefined)[] {
-    return kinds.map((kind) => kind.decode(this.payloads.get(kind.number) ?? new Uint8Array())?.length);
-  }
-
-  get blindSpots(): string[] {
-    const spots = blindSpotsKind.decode(this.payloads.get(blindSpotsKind.number) ?? new Uint8Array()) ?? [];
-    return spots.map(({ what, reason }) => `${what}: ${reason}`);
-  }
 }
 
 describe('a stated value', () => {
@@ -156,41 +111,4 @@ it('a node that lacks places keeps the places of evidence, and reports the kind 
   expect(node.blindSpots).toEqual(['some past: the node publishes too many kinds of records']);
   node.publish(pastKind, []);
   expect(node.blindSpots).toEqual([]);
-});
-
-describe('with the kinds of all features', () => {
-  /** Has the declarations of a real kind. Its value is the size of its payload, and each byte is an item. */
-  const sized = ({ name, number, priority, maxBytes, shrinks }: RecordKind): RecordKind<number> => ({
-    name,
-    number,
-    priority,
-    maxBytes,
-    summary: '',
-    examples: [],
-    encode: (bytes) => new Uint8Array(bytes),
-    decode: ({ length }) => length,
-    ...(shrinks && { shrinks: { what: shrinks.what, count: (bytes) => bytes, keep: (_, count) => count } }),
-  });
-  const others = recordKinds.filter((kind) => kind !== blindSpotsKind);
-
-  it('evidence that comes last gets its places and a bundle of bytes, although every record is at its largest', () => {
-    const node = new Node({ kinds: recordKinds, room: submissionLimits });
-    const atStart = others.filter(({ isPublishedAtStart }) => isPublishedAtStart === true);
-    const further = Array.from({ length: 20 }, (_, index) => ({ ...rowsKind, number: 800 + index }));
-    const unreserved = others.filter(({ priority }) => priority !== 'essential');
-    for (const kind of [...atStart, ...unreserved, ...further, ...others.filter(hasReservedPlace)])
-      node.publish(sized(kind), kind.maxBytes);
-    const essential = others.filter(({ priority }) => priority === 'essential');
-    const bytesOf = ({ number }: RecordKind): number => node.payloads.get(number)?.length ?? 0;
-    expect(essential.filter((kind) => bytesOf(kind) < (kind.shrinks ? 512 : kind.maxBytes))).toEqual([]);
-    const listBytes = essential.reduce((sum, kind) => sum + (kind.shrinks ? bytesOf(kind) : 0), 0);
-    expect(listBytes).toBeGreaterThanOrEqual(limits.maxBundleBytes);
-  });
-
-  it('a host outside Kubernetes has a place for every kind that it can publish', () => {
-    const node = new Node({ kinds: recordKinds, room: submissionLimits });
-    for (const kind of others.filter(({ isPublishedAtStart }) => isPublishedAtStart !== true))
-      node.publish(sized(kind), 1);
-    expect(node.blindSpots).toEqual([]);
-  });
 });

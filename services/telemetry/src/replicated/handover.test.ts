@@ -3,7 +3,6 @@ import type { EngineEvent } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
 import { expect, it, vi } from 'vitest';
 import { type StateDeclaration, stored } from '../feature/state.ts';
-import { confirmedEntries } from '@starling/monitor/core/replicated/confirmed-entries';
 import { Handover, type HandoverOptions } from './handover.ts';
 import { unused } from '../feature/context.fixture.ts';
 
@@ -92,15 +91,4 @@ it.for([
 
 it('one copy is not believed alone because the other copy is unreadable', async () => {
   expect((await join({ value: [7] }, { value: ['a'] })).copies).toBeUndefined();
-});
-
-it('one of several copies can neither invent an entry nor choose its value', () => {
-  const confirm = (...copies: string[][]): string[] =>
-    confirmedEntries(
-      copies,
-      (entry) => entry.charAt(0),
-      (entry) => Number(entry.slice(1)),
-    );
-  expect(confirm(['a9', 'b1', 'b2'], ['a1'], ['a2'])).toEqual(['a2']);
-  expect(confirm(['b1'])).toEqual(['b1']);
 });

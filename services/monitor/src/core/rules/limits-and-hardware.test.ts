@@ -1,9 +1,9 @@
 /** Made-up /proc and /sys trees, read by the real collectors and evaluated by the default rules in virtual time. */
 import { expect, it, onTestFinished } from 'vitest';
-import { ConditionMonitor } from '@starling/monitor/core/rules/condition-monitor';
-import { defaultRules } from '@starling/monitor/core/rules/rules';
-import { Machine, telemetryAt } from '../machine.fixture.ts';
-import { filesystem, hardware, kernelLimits, swap } from './index.ts';
+import { ConditionMonitor } from './condition-monitor.ts';
+import { defaultRules } from './rules.ts';
+import { Machine, telemetryAt } from '../../../../telemetry/src/measuring/machine.fixture.ts';
+import { filesystem, hardware, kernelLimits, swap } from '../../../../telemetry/src/measuring/collectors/index.ts';
 
 type Files = Readonly<Record<string, string>>;
 
