@@ -1,7 +1,7 @@
 /** Replicates entries that any member may sign, such as silences and the notes on incidents. */
 import type { Replica } from '@starling/network/replicated';
-import type { FeatureContext } from '../feature/feature.ts';
-import type { Needs } from '../feature/needs.ts';
+import type { FeatureContext } from '@starling/telemetry/feature/feature';
+import type { Needs } from '@starling/telemetry/feature/needs';
 import type { ReplicatedKind } from '@starling/telemetry/replicated/entries';
 import { type ReplicaOptions, replicate } from '@starling/telemetry/replicated/node';
 import { admittedSigners } from './signers.ts';
