@@ -1,6 +1,7 @@
 /**
  * The diagram of the monitor: its features, and what each feature gets besides the context. A feature can use only what the
- * node gives, and what an earlier line has returned, so a wrong order does not compile.
+ * node gives, and what an earlier line has returned, so a wrong order does not compile. Telemetry gives its own features
+ * what they need, so their lines only fix the time of the start, and add what the monitor knows.
  */
 import { coverageFeature } from './alerting/gaps/node.ts';
 import { notificationsFeature } from './alerting/notifications/node.ts';
@@ -8,11 +9,12 @@ import { watchSentMessages } from './alerting/notifications/sent-messages.ts';
 import { silencedLabelKeys } from './alerting/silences/label-keys.ts';
 import { silencesFeature } from './alerting/silences/node.ts';
 import { graphFeature } from './core/causes/node.ts';
-import { listFeatures } from '@starling/telemetry/feature/feature-list';
+import type { AddedStarters, ListOffers } from '@starling/telemetry/feature/feature-list';
+import { allFeatures } from '@starling/telemetry/past-features';
+import { listFeatures } from '@starling/telemetry/telemetry-features';
 import type { Findings } from './core/findings/findings.ts';
 import type { NodeServices } from './core/feature/needs.ts';
 import { policyFeature } from './core/policy/node.ts';
-import { handoverFeature } from '@starling/telemetry/replicated/handover';
 import { conditionsFeature } from './core/rules/node.ts';
 import { consumersFeature } from './host/consumers/node.ts';
 import { dockerFeature } from './host/docker/node.ts';
@@ -33,26 +35,18 @@ import { catchingUpFindings } from './members/presence/catching-up.ts';
 import { membershipFeature } from './members/presence/node.ts';
 import { restartsFeature } from './members/restarts/node.ts';
 import { reportedRevocationsFeature } from './members/revocations/node.ts';
-import { seedsFeature } from '@starling/telemetry/members/seeds/node';
-import { signOutsFeature } from '@starling/telemetry/members/sign-outs/node';
-import { tracesFeature } from '@starling/telemetry/traces/node';
 import { changesDuring } from './past/changes/during.ts';
 import { changesFeature } from './past/changes/node.ts';
-import { longHistoryFeature } from '@starling/telemetry/history/long/node';
-import { historyFeature } from '@starling/telemetry/history/node';
 import { reportsFeature } from './past/reports/node.ts';
 import { returnsFeature } from './past/returns/node.ts';
 import { recordAdvisers } from './record-advisers.ts';
-import { seriesFeature } from '@starling/telemetry/series/node';
 import { checksFeature } from './traffic/checks/node.ts';
 import { containerLinksFeature } from './traffic/dependencies/containers/node.ts';
 import { dependenciesFeature } from './traffic/dependencies/node.ts';
 import { examinationFeature, podExaminationFeature, trailFeature } from './traffic/examination/node.ts';
 import { requestsFeature } from './traffic/requests/node.ts';
 
-/** The node calls the hooks in this order. */
 const features = {
-  handover: handoverFeature,
   policy: policyFeature,
   appMetrics: appMetricsFeature,
   changes: changesFeature,
@@ -69,9 +63,7 @@ const features = {
   examination: examinationFeature,
   expectations: expectationsFeature,
   graph: graphFeature,
-  history: historyFeature,
   jobs: jobsFeature,
-  longHistory: longHistoryFeature,
   machines: machinesFeature,
   membership: membershipFeature,
   mesh: meshFeature,
@@ -83,19 +75,21 @@ const features = {
   restarts: restartsFeature,
   returns: returnsFeature,
   revocations: reportedRevocationsFeature,
-  seeds: seedsFeature,
-  series: seriesFeature,
-  signOuts: signOutsFeature,
   silences: silencesFeature,
-  traces: tracesFeature,
   trail: trailFeature,
   workloads: workloadsFeature,
 };
 
+export const nodeFeatures = listFeatures(allFeatures, { features, firstHooks: ['handover', 'policy'], connect });
+
 // Timers that are due together run in the order of the starts, so a moved line can shift the times in the fleet's stories.
-export const nodeFeatures = listFeatures(features, async (start, node: NodeServices, evaluator: Findings) => {
-  const { questions, nodesWithout, isRevoked, isWatched, probes, links, storage, registry, history } = node;
-  const { explanations, lookForCause, blockStorage, beginLongLoop, retire, retireSelf } = node;
+async function connect(
+  start: AddedStarters<typeof allFeatures, typeof features>,
+  node: NodeServices,
+  evaluator: Findings,
+): Promise<ListOffers> {
+  const { nodesWithout, isRevoked, isWatched, probes, links, storage, registry, history } = node;
+  const { explanations, lookForCause, retire } = node;
   const {
     findings,
     graph,
@@ -109,7 +103,7 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   } = evaluator.results;
 
   evaluator.consult({ ...recordAdvisers, findWhileHeld: catchingUpFindings });
-  const { handOver, askPeersAgain } = await start.handover({ questions });
+  const { handOver, askPeersAgain } = await start.handover();
   // The peers are asked in the order of the starts, and the evaluation waits for the answers to this feature.
   const { lastHeardMs } = await start.returns({
     networkPast: node.networkPast,
@@ -122,14 +116,7 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   });
   const { policy, noteLapse } = await start.policy();
   evaluator.consult({ policy, removalOf: node.removalOf });
-  const { storedSeries } = await start.series({
-    handOver,
-    questions,
-    nodesWithout,
-    history,
-    blockStorage,
-    beginLongLoop,
-  });
+  const { storedSeries } = await start.series();
   const { rule } = await start.conditions({ policy, storedSeries, explanations, nodesWithout });
   evaluator.consult({ rule });
 
@@ -165,11 +152,12 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   await start.examination({ handOver, findings, graph });
   await start.expectations({ policy, rule, graph, probes });
   await start.graph({ policy, findings, graph });
-  await start.history({ storage, lastHeardMs });
+  await start.history({ lastHeardMs });
   await start.jobs();
-  const { ownLongHistory } = await start.longHistory({ customMetrics: () => policy()?.history, storage });
+  await start.longHistory({ customMetrics: () => policy()?.history });
   await start.machines({ retire });
-  await start.membership({ policy, lastFindings, problems, links, retire, retireSelf, removalOf: node.removalOf });
+  await start.ephemeral();
+  await start.membership({ policy, lastFindings, problems, links, retire, removalOf: node.removalOf });
   await start.mesh({ rule, findings, nodesWithout, links, connections: node.connections });
   const { explainEnd } = await start.restarts();
   const { isAnnounced } = await start.notifications({
@@ -205,11 +193,10 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   await start.requests({ policy, handOver, provideSuccesses, lastFindings, isWatched, probes, registry });
   await start.resources();
   await start.revocations({ noteLapse, isRevoked, setRevoked: node.setRevoked });
-  await start.seeds({ noteLapse, setSeeds: node.setSeeds, dependentPeers: node.dependentPeers });
+  await start.seeds({ noteLapse });
   await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked });
   await start.traces();
   await start.trail();
   await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });
-  await start.signOuts({ noteLapse });
-  return { checks, ownLongHistory };
-});
+  return { checks, noteLapse };
+}

@@ -24,6 +24,7 @@ import { Checkpoints } from '@starling/telemetry/saving/checkpoints';
 import { blockFilesIn } from './block-files.ts';
 import { loadFullNode } from './modes.ts';
 import type { Settings } from './own-settings.ts';
+import { signOutsFeature } from './sign-outs.ts';
 import { telemetryOnlyMode } from './telemetry-only.ts';
 import { UnsavedFiles } from './unsaved-files.ts';
 import { openApi } from './wiring/api.ts';
@@ -129,7 +130,7 @@ async function startServices(
   const prepared = await mode.prepare?.(base, stack);
 
   // Telemetry measures the machine.
-  const features = new RunningFeatures();
+  const features = new RunningFeatures({ signOuts: signOutsFeature });
   const measuring = startMeasuring({ ...base, ...prepared }, labels, features, unsaved, (): string[] =>
     view.ownConditions().flatMap(({ metric }) => metric ?? []),
   );

@@ -8,8 +8,8 @@ import { plugIn } from './plug-ins.ts';
 /** Loads what a node runs unless `STARLING_TELEMETRY_ONLY` is true. */
 export async function loadFullNode(): Promise<LoadedPlugIn> {
   if (plugIn !== undefined) return plugIn.load();
-  const { telemetryFeatures } = await import('@starling/telemetry/telemetry-features');
-  return { featureSettings: settingsOfList(telemetryFeatures), openMode: async () => telemetryMode(telemetryFeatures) };
+  const { featuresWithPast } = await import('@starling/telemetry/past-features');
+  return { featureSettings: settingsOfList(featuresWithPast), openMode: async () => telemetryMode(featuresWithPast) };
 }
 
 /** Returns the mode that starts a list of telemetry's features, and evaluates nothing. */

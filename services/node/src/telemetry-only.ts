@@ -6,7 +6,7 @@ import type { Now } from '@starling/gossip';
 import { type SettingDefinition, variableOf } from '@starling/runtime';
 import { settingsOfList } from '@starling/telemetry/feature/feature-list';
 import type { NodeMode, PlugIn, PlugInHandlers } from '@starling/telemetry/feature/plug-in';
-import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
+import { pastSettingNames, telemetryFeatures } from '@starling/telemetry/telemetry-features';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import { telemetryMode } from './modes.ts';
 import { type Environment, readSettingsWith, type Settings } from './own-settings.ts';
@@ -39,7 +39,7 @@ function handlersOnDemand({ loadHandlers }: PlugIn, clock: { now(): Now }): (vie
 export function readTelemetryOnlySettings(
   environment: Environment,
   args: readonly string[],
-  unusedNames: readonly string[] = Object.values(settingNames),
+  unusedNames: readonly string[] = [...Object.values(settingNames), ...pastSettingNames].toSorted(),
 ): Settings {
   const unused = Object.fromEntries(unusedNames.map((name) => [name, unusedSetting(name)]));
   const settings = readSettingsWith({ ...settingsOfList(telemetryFeatures), ...unused }, environment, args);

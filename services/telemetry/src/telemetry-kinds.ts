@@ -6,7 +6,7 @@ import { incrementKind } from './history/increment.ts';
 import { ephemeralKind } from './members/ephemeral/record.ts';
 import { revocationsAppliedKind, revocationsKind } from './members/revocations/record.ts';
 import { seedsKind } from './members/seeds/record.ts';
-import { signOutsKind } from './members/sign-outs/record.ts';
+import { signOutsKind } from './records/sign-outs.ts';
 import { blindSpotsKind } from './records/blind-spots.ts';
 import { conditionsKind } from './records/conditions.ts';
 import type { RecordKind } from './records/record-kind.ts';

@@ -68,7 +68,7 @@ import type { ReplicatedKind } from '../../../services/telemetry/src/replicated/
 import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.ts';
 import { type ReplicaContext, replicate } from '../../../services/telemetry/src/replicated/node.ts';
 import { evidenceFile, notesFile } from '../../../services/monitor/src/past/reports/kept.ts';
-import { signOutsKind } from '../../../services/telemetry/src/members/sign-outs/record.ts';
+import { signOutsKind } from '../../../services/telemetry/src/records/sign-outs.ts';
 import { decodeNote, encodeNote, incidentNotesKind } from '../../../services/monitor/src/past/reports/record.ts';
 import { peaksFile } from '../../../services/monitor/src/host/forecasts/stored-peaks.ts';
 import {

@@ -2,7 +2,7 @@
 import type { CheckInfo } from '@starling/contract';
 import type { LongRecap, LongSpan } from '../history/format/long-recap.ts';
 import type { FeatureContext, SettingTable, Started } from './feature.ts';
-import type { NodeServices } from './needs.ts';
+import type { ListServices, NodeServices } from './needs.ts';
 
 /** A feature with any settings, needs and offers. */
 export interface ListedFeature {
@@ -11,7 +11,7 @@ export interface ListedFeature {
   readonly start: (context: never) => Started<{ readonly offers?: object }>;
 }
 
-type FeatureTable = Readonly<Record<string, ListedFeature>>;
+export type FeatureTable = Readonly<Record<string, ListedFeature>>;
 
 type NeedsOf<Feature extends ListedFeature> = Omit<Parameters<Feature['start']>[0], keyof FeatureContext>;
 type OffersOf<Feature> = Feature extends { readonly fallbacks: infer Offers } ? Offers : void;
@@ -19,12 +19,20 @@ type OffersOf<Feature> = Feature extends { readonly fallbacks: infer Offers } ? 
 /** Starts a feature with its needs, and resolves to its offers. */
 type Starter<Needed, Offers> = (...needs: keyof Needed extends never ? [] : [Needed]) => Promise<Offers>;
 
-export type Starters<Features extends FeatureTable> = {
+type Starters<Features extends FeatureTable> = {
   readonly [Name in keyof Features]: Starter<NeedsOf<Features[Name]>, OffersOf<Features[Name]>>;
 };
 
+/** Starts a feature of telemetry, which has all that it needs. The argument replaces some of these needs. */
+type EarlyStarters<Features extends FeatureTable> = {
+  readonly [Name in keyof Features]: (needs?: Partial<NeedsOf<Features[Name]>>) => Promise<OffersOf<Features[Name]>>;
+};
+
+export type AddedStarters<Telemetry extends FeatureTable, Added extends FeatureTable> = Starters<Added> &
+  Omit<EarlyStarters<Telemetry>, keyof Added>;
+
 /** The functions that the node itself takes from single features. */
-export interface ListOffers {
+export interface ListOffers extends Pick<ListServices, 'noteLapse'> {
   /** Returns the state of the network's checks, for `/metrics/network`. */
   readonly checks?: () => readonly CheckInfo[];
   /** Returns this machine's history of a month or a year for the API, because a large network does not publish it. */
@@ -41,14 +49,6 @@ export interface FeatureList<Evaluator = unknown, Services = NodeServices> {
     node: Services,
     evaluator: Evaluator,
   ) => Promise<ListOffers>;
-}
-
-/** Lets the compiler check the needs and the order of the starts in `connect`. */
-export function listFeatures<Features extends FeatureTable, Evaluator = unknown, Services = NodeServices>(
-  features: Features,
-  connect: (start: Starters<Features>, node: Services, evaluator: Evaluator) => Promise<ListOffers>,
-): FeatureList<Evaluator, Services> {
-  return { features, connect: (start, node, evaluator) => connect(start as Starters<Features>, node, evaluator) };
 }
 
 /** Returns the settings that the features of a list declare, by their keys. */

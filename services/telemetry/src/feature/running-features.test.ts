@@ -1,5 +1,5 @@
 import type { Feature, NoSettings, RunningFeature } from './feature.ts';
-import { type FeatureList, listFeatures } from './feature-list.ts';
+import type { FeatureList } from './feature-list.ts';
 import type { Needs, NodeServices } from './needs.ts';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
@@ -8,9 +8,16 @@ import { RevocationFilter } from '../../../network/src/certificates/revoked.ts';
 import type { LocalMember } from '../../../network/src/local-member.ts';
 import { memberOf } from '../../../network/src/member.ts';
 import { type FeatureBase, type FeatureDependencies, featureResources, RunningFeatures } from './running-features.ts';
-import { contextOf } from './context.fixture.ts';
+import { contextOf, unused } from './context.fixture.ts';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
+
+function listOf(
+  features: FeatureList['features'],
+  connect: (...parameters: Parameters<FeatureList['connect']>) => unknown,
+): FeatureList {
+  return { features, connect: async (...parameters) => (await connect(...parameters), { noteLapse: unused }) };
+}
 
 /** Starts a list on a node that has only an engine and a filter of revocations. */
 async function startList(list: FeatureList<unknown, NodeServices>, rig = new CoreRig()) {
@@ -37,7 +44,7 @@ async function startList(list: FeatureList<unknown, NodeServices>, rig = new Cor
 async function servicesOf(rig: CoreRig): Promise<NodeServices> {
   const services: NodeServices[] = [];
   await startList(
-    listFeatures({}, async (_start, node: NodeServices) => (services.push(node), {})),
+    listOf({}, (_start, node) => services.push(node)),
     rig,
   );
   return services[0]!;
@@ -50,9 +57,8 @@ const measuring = (name: string): Feature => ({
 });
 
 it('the hooks run in the order of the table, and not of the starts', async () => {
-  const list = listFeatures({ a: measuring('a'), b: measuring('b'), c: measuring('c') }, async (start) => {
-    for (const startOne of [start.c, start.a, start.b]) await startOne();
-    return {};
+  const list = listOf({ a: measuring('a'), b: measuring('b'), c: measuring('c') }, async (start) => {
+    for (const name of ['c', 'a', 'b']) await start[name]?.();
   });
   const { running, evaluated } = await startList(list);
   expect(running.readings().map(({ metric }) => metric.name)).toEqual(['a', 'b', 'c']);
@@ -60,15 +66,13 @@ it('the hooks run in the order of the table, and not of the starts', async () =>
 });
 
 it('a node does not start if its list forgets to start a feature', async () => {
-  await expect(startList(listFeatures({ a: measuring('a') }, async () => ({})))).rejects.toThrow('"a" is listed');
+  await expect(startList(listOf({ a: measuring('a') }, () => undefined))).rejects.toThrow('"a" is listed');
 });
 
 it('a feature gets the context and its own needs, and no other service', async () => {
   let members: string[] = [];
   const needy: Feature<NoSettings, Needs<'setSeeds'>> = { start: (context) => ((members = Object.keys(context)), {}) };
-  await startList(
-    listFeatures({ needy }, async (start, { setSeeds }: NodeServices) => (await start.needy({ setSeeds }), {})),
-  );
+  await startList(listOf({ needy }, (start, { setSeeds }) => start['needy']?.({ setSeeds })));
   expect(members.sort()).toEqual([...Object.keys(contextOf()), 'setSeeds'].sort());
 });
 

@@ -9,10 +9,17 @@ import {
   type NetworkSettings,
   StartError,
 } from '@starling/network';
-import { type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from './feature.ts';
+import {
+  type Feature,
+  type FeatureContext,
+  FeatureStartError,
+  type NoSettings,
+  type Reading,
+  type RunningFeature,
+} from './feature.ts';
 import type { FeatureList, ListedFeature, ListOffers } from './feature-list.ts';
 import { type IsolatedFeature, type IsolatedParts, startIsolated } from './isolation.ts';
-import type { NodeServices } from './needs.ts';
+import type { Needs, NodeServices } from './needs.ts';
 import type { RecordKind } from '../records/record-kind.ts';
 import { RecordPublisher } from '../records/record-publisher.ts';
 import { SeriesRecorder } from '../series/series-recorder.ts';
@@ -51,12 +58,20 @@ interface StartOptions<Evaluator, Services> extends FeatureResources<Services>, 
   readonly onStarted?: (feature: IsolatedFeature, index: number) => void;
 }
 
+/** The features of the program itself, which start after every list. */
+type LastFeatures = Readonly<Record<string, Feature<NoSettings, Needs<'noteLapse'>>>>;
+
 export class RunningFeatures {
   /** The started features, in the order of their list's table. */
   readonly #running: RunningFeature[] = [];
   /** The features that have `onEvent`. Events are frequent, and most features need none. */
   #listening: readonly RunningFeature[] = [];
   readonly #recorder = new SeriesRecorder();
+  readonly #lastFeatures: LastFeatures;
+
+  constructor(lastFeatures: LastFeatures = {}) {
+    this.#lastFeatures = lastFeatures;
+  }
 
   /** @throws StartError */
   async start<Evaluator, Services>(
@@ -64,7 +79,7 @@ export class RunningFeatures {
     { clock, scheduler, storage, log }: FeatureBase,
     { context, services, view, evaluator, onStarted }: StartOptions<Evaluator, Services>,
   ): Promise<ListOffers> {
-    const names = Object.keys(list.features);
+    const names = Object.keys({ ...list.features, ...this.#lastFeatures });
     const started = new Set<string>();
     const startOne = async (name: string, feature: ListedFeature, needs?: object): Promise<object> => {
       const options = { name, clock, scheduler, storage, log, fallbacks: feature.fallbacks };
@@ -86,7 +101,13 @@ export class RunningFeatures {
         (needs?: object) => startOne(name, feature, needs),
       ]),
     );
-    const offers = await list.connect(starters, services, evaluator).catch((error: unknown) => {
+    const startAll = async (): Promise<ListOffers> => {
+      const listed = await list.connect(starters, services, evaluator);
+      const { noteLapse } = listed;
+      for (const [name, feature] of Object.entries(this.#lastFeatures)) await startOne(name, feature, { noteLapse });
+      return listed;
+    };
+    const offers = await startAll().catch((error: unknown) => {
       throw error instanceof FeatureStartError ? new StartError(error.message) : error;
     });
     const forgotten = names.find((name) => !started.has(name));

@@ -12,7 +12,6 @@ export async function startMembership(parts: Omit<ContextParts<never>, 'settings
     problems: { open: unused, ended: unused, resume: unused, interrupted: () => [] },
     links: { read: unused, requestEcho: unused, probe: unused, isDiscovered: unused, busyMs: unused },
     retire: unused,
-    retireSelf: unused,
     removalOf: unused,
   });
 }

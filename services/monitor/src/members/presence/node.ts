@@ -22,7 +22,6 @@ import { withBlockedRestarts } from './blocked-restarts.ts';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.ts';
 import { cutOffGraph } from './cut-off.ts';
 import { withEndingAuthorities } from './ending-authorities.ts';
-import { announceEphemeral, ephemeralSettings } from '@starling/telemetry/members/ephemeral/node';
 import { withFailedRenewals, withoutUnreadyNodes } from './failed-renewals.ts';
 import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.ts';
 import { flappingFindings, flappingGraph, type LeftBehind, noOutages, outagesKind } from './flapping.ts';
@@ -46,16 +45,15 @@ const settings = {
   ...daemonSetSettings,
   ...graceSettings,
   ...renewalSettings,
-  ...ephemeralSettings,
 } as const;
 
 export const membershipFeature: Feature<
   typeof settings,
-  Needs<'policy' | 'lastFindings' | 'problems' | 'links' | 'retire' | 'retireSelf' | 'removalOf'>
+  Needs<'policy' | 'lastFindings' | 'problems' | 'links' | 'retire' | 'removalOf'>
 > = {
   settings,
   start: async ({
-    settings: { shutdownGraceMs, isEphemeral, renewedBy, daemonSet },
+    settings: { shutdownGraceMs, renewedBy, daemonSet },
     self,
     clock,
     scheduler,
@@ -68,11 +66,8 @@ export const membershipFeature: Feature<
     problems,
     random,
     retire,
-    retireSelf,
     removalOf,
-    machine,
   }) => {
-    if (isEphemeral) announceEphemeral({ machine, publish, retireSelf });
     forgetVanishedMachines({ clock, scheduler, random, lastFindings, retire });
     /** The records that this node has rejected recently, counted by reason. `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();

@@ -20,7 +20,7 @@ const noCustomMetrics: readonly string[] = [];
 
 interface OwnNeeds extends Needs<'storage'> {
   /** Returns the users' metrics that the long history keeps beside the main metrics, if anybody has chosen some. */
-  readonly customMetrics: () => readonly string[] | undefined;
+  readonly customMetrics?: () => readonly string[] | undefined;
 }
 
 export const longHistoryFeature: Provider<NoSettings, OwnNeeds, Required<Pick<ListOffers, 'ownLongHistory'>>> = {
@@ -58,7 +58,7 @@ export const longHistoryFeature: Provider<NoSettings, OwnNeeds, Required<Pick<Li
       onRecorded: (values) => {
         if (awaitedSpans.size > 0) continuePredecessor();
         const selected = values.filter(({ source }) => source !== sitesSource);
-        history.record(selected, context.customMetrics() ?? noCustomMetrics);
+        history.record(selected, context.customMetrics?.() ?? noCustomMetrics);
       },
       stop: () => history.save(),
     };

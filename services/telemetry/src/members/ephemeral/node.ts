@@ -1,10 +1,10 @@
-/** Tells the other nodes that this machine comes and goes. A node with telemetry only does so too. */
+/** Tells the other nodes that this machine comes and goes. */
 import { readBoolean, setting } from '@starling/runtime';
 import { ephemeralKind } from './record.ts';
-import type { FeatureContext } from '../../feature/feature.ts';
+import type { Feature } from '../../feature/feature.ts';
 import type { Needs } from '../../feature/needs.ts';
 
-export const ephemeralSettings = {
+const settings = {
   isEphemeral: setting(
     'EPHEMERAL',
     'false',
@@ -13,12 +13,13 @@ export const ephemeralSettings = {
   ),
 } as const;
 
-export function announceEphemeral({
-  machine,
-  publish,
-  retireSelf,
-}: Pick<FeatureContext, 'machine' | 'publish'> & Needs<'retireSelf'>): void {
-  retireSelf();
-  // Kubernetes stops a pod cleanly, so a pod that vanishes is a fault.
-  if (machine.host.system.container !== 'pod') publish(ephemeralKind, true);
-}
+export const ephemeralFeature: Feature<typeof settings, Needs<'retireSelf'>> = {
+  settings,
+  start: ({ settings: { isEphemeral }, machine, publish, retireSelf }) => {
+    if (!isEphemeral) return {};
+    retireSelf();
+    // Kubernetes stops a pod cleanly, so a pod that vanishes is a fault.
+    if (machine.host.system.container !== 'pod') publish(ephemeralKind, true);
+    return {};
+  },
+};

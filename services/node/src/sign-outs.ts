@@ -9,11 +9,11 @@
  * tab, and both pods still reject a copy of the cookie after they were replaced.
  */
 import { ProblemError, rejectRequest, type SignOutsResponse } from '@starling/contract';
-import type { Feature, NoSettings } from '../../feature/feature.ts';
-import type { Needs } from '../../feature/needs.ts';
-import { majorityClockOf } from '../../replicated/majority-clock.ts';
-import { replicate } from '../../replicated/node.ts';
-import { signOutsKind } from './record.ts';
+import type { Feature, NoSettings } from '@starling/telemetry/feature/feature';
+import type { Needs } from '@starling/telemetry/feature/needs';
+import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';
+import { replicate } from '@starling/telemetry/replicated/node';
+import { signOutsKind } from '@starling/telemetry/records/sign-outs';
 
 export const signOutsFeature: Feature<NoSettings, Needs<'noteLapse'>> = {
   async start(context) {
