@@ -37,9 +37,11 @@ function nodeRoutes(): readonly Route[] {
 
 function gatewayRoutes(): readonly Route[] {
   const { paths: gatewayPaths } = describeApi({}) as { paths: Record<string, Record<string, RouteSchema>> };
-  return Object.entries(gatewayPaths).flatMap(([path, operations]) =>
-    Object.entries(operations).map(([method, schema]) => ({ ...schema, request: `${method.toUpperCase()} ${path}` })),
-  );
+  return Object.entries(gatewayPaths)
+    .toSorted(([a], [b]) => a.localeCompare(b, 'en'))
+    .flatMap(([path, operations]) =>
+      Object.entries(operations).map(([method, schema]) => ({ ...schema, request: `${method.toUpperCase()} ${path}` })),
+    );
 }
 
 export function httpApiPage(): string {
