@@ -39,7 +39,7 @@ const wrongImports = [
   ['monitor/host/jobs/d.ts', '../docker/node.ts', 'features of an area'],
   ['monitor/core/rules/a.ts', '../incidents/tracker.ts', "features in the monitor's core"],
   ['monitor/core/rules/b.ts', '../../records/stalls.ts', 'reads no record of a feature'],
-  ['node/api/a.ts', '../wiring/features.ts', 'adapters of the node'],
+  ['node/api/a.ts', '../wiring/gossip.ts', 'adapters of the node'],
 ] as const;
 
 /** Each case has a file, its text, and the rule that rejects the text. */

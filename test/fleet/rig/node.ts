@@ -251,6 +251,7 @@ export class NodeService extends Service {
       random: seededRandom(Math.floor(2 ** 32 * machine.network.random())),
       machine: openFiles({ host: hostOf(machine, process), root: '', clock: process, scheduler }),
       probes: probesOf(machine, process),
+      probePath: async (address, type) => this.transport?.probePath(address, type) ?? 'unknown',
       openReceiverTransport: () => fleet.receivers.transportOf(machine, process),
       storage: (file) => this.#openFile(file),
       blockStorage: this.blockFiles,
@@ -341,7 +342,6 @@ export class NodeService extends Service {
           return isTrusted ? { ok: true, value } : { ok: false, reason: 'untrusted-chain', claimed: value };
         },
       }),
-      probePath: async (address, type) => this.transport?.probePath(address, type) ?? 'unknown',
       startApi: async (options) => {
         this.api = options as NodeApi;
         return { address: options.listen, streams: 0, reload: () => undefined, close };

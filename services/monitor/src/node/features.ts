@@ -12,7 +12,7 @@ import { nodeFeatures } from '../node-features.ts';
 import type { Cluster } from '../platform/kubernetes/cluster.ts';
 import { recordKinds } from '../record-kind-list.ts';
 import type { Watchers } from '../watchers/watchers.ts';
-import type { CertificateSource, Member } from '@starling/network';
+import type { CertificateSource, Member, probe } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureList, ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
@@ -26,6 +26,8 @@ import { watchErrorLogger } from '@starling/telemetry/kubernetes/watch-errors';
 
 /** What only the monitor uses of the outside world. The virtual fleet (test/fleet) replaces these parts. */
 export interface MonitorResources extends Pick<NodeServices, 'probes' | 'openReceiverTransport'> {
+  /** Probes the path to a peer. */
+  readonly probePath: typeof probe;
   /** Null if the node does not use the Kubernetes API. */
   readonly watchers: Watchers | null;
   /** Only the search for wrong answers sets this switch. Without it, all exceptions of the logic of causes apply. */
@@ -102,12 +104,12 @@ function clusterOf({ settings, log, clock, random, watchers }: MonitorBase, daem
 }
 
 /** Gives the features the measurements and probes of the transport. */
-function linksOf({ settings, platform }: ModeBase, member: Member, certificates: CertificateSource): Links {
+function linksOf({ settings, probePath }: MonitorBase, member: Member, certificates: CertificateSource): Links {
   const options = { ...settings.listen, certificates: certificates.current };
   return {
     read: (connection) => member.connections.readLink(connection),
     requestEcho: (connection) => member.submit({ type: 'echo-wanted', connection }),
-    probe: (address, type, onResult) => void platform.probePath(address, type, options).then(onResult),
+    probe: (address, type, onResult) => void probePath(address, type, options).then(onResult),
     isDiscovered: (address) => member.state.isDiscovered(address),
     busyMs: () => performance.eventLoopUtilization().active,
   };

@@ -6,6 +6,7 @@ import { openSystemProbes } from '../platform/probes/system-probes.ts';
 import { recordKinds } from '../record-kind-list.ts';
 import { nodeFeatures } from '../node-features.ts';
 import { probeSettings } from '../platform/probes/settings.ts';
+import { probe } from '@starling/network';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import type { SettingTable } from '@starling/telemetry/feature/feature';
 import { settingsOfList } from '@starling/telemetry/feature/feature-list';
@@ -19,7 +20,12 @@ export const featureSettings: SettingTable = { ...settingsOfList(nodeFeatures), 
 /** Returns the mode with the real clients for probes, messages and the Kubernetes API. */
 export async function openMode(version: string, kubernetes: KubernetesClient | null): Promise<NodeMode> {
   const watchers = kubernetes && (await import('../watchers/watchers.ts')).watchersOf(kubernetes);
-  return monitorMode({ probes: openSystemProbes(version), openReceiverTransport: openReceiverClient, watchers });
+  return monitorMode({
+    probes: openSystemProbes(version),
+    probePath: probe,
+    openReceiverTransport: openReceiverClient,
+    watchers,
+  });
 }
 
 export function monitorMode(resources: MonitorResources): NodeMode {

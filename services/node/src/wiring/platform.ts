@@ -1,7 +1,6 @@
 /** The parts of a node that open sockets or read certificates. The virtual fleet (test/fleet) replaces these parts. */
 import {
   type CertificateSource,
-  probe,
   type RevocationFilter,
   type SecuredParts,
   securedParts,
@@ -20,7 +19,6 @@ export interface Platform {
     certificates: CertificateSource,
     revoked: RevocationFilter,
   ) => SecuredParts;
-  readonly probePath: typeof probe;
   readonly startApi: typeof startApi;
   readonly watchRetirementRequest: typeof watchRetirementRequest;
 }
@@ -29,7 +27,6 @@ export const systemPlatform: Platform = {
   openMetricsPort,
   openCertificates,
   securedParts,
-  probePath: probe,
   startApi,
   watchRetirementRequest,
 };

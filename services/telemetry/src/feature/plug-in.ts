@@ -4,7 +4,7 @@
  */
 import type { NodesResponse, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, Now } from '@starling/gossip';
-import type { NetworkSettings, probe } from '@starling/network';
+import type { NetworkSettings } from '@starling/network';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import type { NoteUnread } from '../measuring/own-mounts.ts';
 import type { KnownKind } from '../records/record-kind.ts';
@@ -60,7 +60,6 @@ export interface ModeBase extends FeatureBase {
       readonly permittedNamespaces: readonly string[] | null;
       readonly telemetry: { readonly docker: string | null };
     };
-  readonly platform: { readonly probePath: typeof probe };
 }
 
 export interface RunningMode extends Pick<ListOffers, 'checks'> {
