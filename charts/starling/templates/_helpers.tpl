@@ -150,11 +150,6 @@ ipFamilyPolicy: PreferDualStack
 {{- if and ($apis.Has "apps/v1/Deployment") (not ($apis.Has (index . 1))) }}true{{ end -}}
 {{- end -}}
 
-{{/* The last sentence of an error that an upgrade may meet. */}}
-{{- define "starling.upgradeStep" -}}
-See "Required actions" of 0.10.0 in CHANGELOG.md.
-{{- end -}}
-
 {{/* Seconds of a duration such as 1h30m. */}}
 {{- define "starling.seconds" -}}
 {{- $seconds := 0 -}}

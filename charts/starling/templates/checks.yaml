@@ -116,7 +116,7 @@
 {{- end -}}
 {{- $openings := include "starling.uiOpenings" . | fromJsonArray -}}
 {{- if and .Values.ui.enabled $openings (not (include "starling.hasUiToken" .)) (ne .Values.ui.token.scope "none") -}}
-{{- fail (printf "ui.token.secret.name: with %s, others can reach the web UI, so it needs a token. Create one:\n\n  kubectl --namespace %s create secret generic ui-token --from-literal=token=$(openssl rand -hex 32)\n\nThen set ui.token.secret.name=ui-token. If your own login guards the web UI, set ui.token.scope=none instead. %s" (join ", " $openings) (include "starling.namespace" .) (include "starling.upgradeStep" .)) -}}
+{{- fail (printf "ui.token.secret.name: with %s, others can reach the web UI, so it needs a token. Create one:\n\n  kubectl --namespace %s create secret generic ui-token --from-literal=token=$(openssl rand -hex 32)\n\nThen set ui.token.secret.name=ui-token. If your own login guards the web UI, set ui.token.scope=none instead." (join ", " $openings) (include "starling.namespace" .)) -}}
 {{- end -}}
 {{- if and .Values.ui.enabled .Values.networkPolicy.enabled $outside (not .Values.networkPolicy.uiFrom) -}}
 {{- fail (printf "networkPolicy.uiFrom: the network policy blocks access through %s; set the allowed sources, such as the namespace of the ingress controller, or [{ipBlock: {cidr: 0.0.0.0/0}}]; for Cilium, see docs/operate/kubernetes-web-ui.md" (join ", " $outside)) -}}

@@ -33,11 +33,9 @@ describe('without helm', () => {
 
   it('the schema has exactly the values of values.yaml', () => {
     const schema = JSON.parse(read('charts', 'starling', 'values.schema.json')) as Schema;
-    // Only a parent chart sets the first two. The chart ignores the third, and refuses `node.topologySpread` with advice.
-    const { global, enabled, compatibilityVersion, ...properties } = schema.properties ?? {};
-    const { topologySpread, ...ofNode } = properties['node']?.properties ?? {};
-    expect([global, enabled, compatibilityVersion, topologySpread]).not.toContain(undefined);
-    properties['node'] = { ...properties['node'], properties: ofNode };
+    // Only a parent chart sets these two values.
+    const { global, enabled, ...properties } = schema.properties ?? {};
+    expect([global, enabled]).not.toContain(undefined);
     compare({ ...schema, properties }, parse(read('charts', 'starling', 'values.yaml')), '');
   });
 

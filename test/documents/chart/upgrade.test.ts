@@ -18,7 +18,6 @@ import {
 } from './helm.ts';
 
 const everyApi = ['cert-manager.io/v1', 'monitoring.coreos.com/v1'].flatMap((api) => ['--api-versions', api]);
-const step = '"Required actions" of 0.10.0 in CHANGELOG.md';
 
 function render(folder: string, ...args: string[]): KubernetesObject[] {
   const { status, stdout, stderr } = run('helm', ['template', 'starling', folder, ...everyApi, ...args]);
@@ -44,7 +43,6 @@ describe.skipIf(helmSkipReason !== '')(`the objects of the chart${helmSkipReason
       const plain = textOf();
       expect(plain).toContain('kind: DaemonSet');
       expect(textOf('--is-upgrade', '--api-versions', 'apps/v1/Deployment', ...everyApi)).toBe(plain);
-      for (const version of ['0.7.0', '0.9.0']) expect(textOf('--set', `compatibilityVersion=${version}`)).toBe(plain);
       const tagged = (tag: string): string => textOf('--set', `image.node.tag=${tag},image.ui.tag=${tag}`);
       expect(tagged('0.6.0').replaceAll(':0.6.0', ':latest')).toBe(tagged('latest'));
     },
@@ -57,11 +55,8 @@ describe.skipIf(helmSkipReason !== '')(`the objects of the chart${helmSkipReason
     expect(() => renderBeside(installed, [...values, '--set', 'node.persistence.enabled=true'])).toThrow('orphan');
   });
 
-  it.each([
-    ['node.topologySpread.enabled=false', 'Set node.topologySpreadConstraints instead'],
-    ['ui.access=cluster', 'set ui.token.secret.name=ui-token'],
-  ])('are refused with %s, and the error names the step', (values, advice) => {
-    expect(() => objects(['--set', values])).toThrow(new RegExp(`${advice}[^]*${step}`));
+  it('are refused for values without the names of alerts, such as defaults that let everybody read the web UI', () => {
+    expect(() => objects(['--set', 'monitoring.rules.alertNames=null'])).toThrow('alertNames');
   });
 });
 
@@ -80,18 +75,16 @@ describe.skipIf(skipReason !== '')(`the values of ${lastRelease}${skipReason}`, 
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('are refused as defaults, which would let everybody read the web UI', () => {
-    expect(() => render(reusing)).toThrow(new RegExp(`Use --reset-then-reuse-values instead[^]*${step}`));
+  it("give the same objects as today's defaults", () => {
+    const namesOf = (from: string): string[] => render(from).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    expect(namesOf(reusing)).toEqual(namesOf(chart));
   });
 
   it("render with today's templates, and keep every object, selector, volume and probe", () => {
     for (const variant of readdirSync(join(released, 'ci'))) {
       const values = ['--values', join(released, 'ci', variant)];
-      // This variant opens the web UI, which needs a token since 0.10.0.
-      if (variant === 'everything.yaml') values.push('--set', 'ui.token.secret.name=t');
-      const upgraded = render(chart, ...values, '--set', 'networkPolicy.guardApi=true');
+      const upgraded = render(chart, ...values);
       for (const before of render(released, ...values)) {
-        if (before.metadata.name === 'starling-choices') continue;
         const after = findObject(upgraded, before.kind, before.metadata.name);
         if (!['StatefulSet', 'DaemonSet', 'Deployment'].includes(before.kind)) continue;
         for (const field of keptFields)

@@ -16,12 +16,7 @@ import type { Variant } from './support/story-variants.ts';
 
 const previous = mkdtempSync(join(tmpdir(), 'starling-previous-'));
 const previousChart = join(previous, 'charts', 'starling');
-const pinned = assignments(['compatibilityVersion=0.7.0']);
-const ways: Readonly<Record<string, Variant>> = {
-  unpinned: { installer: 3 },
-  pinned: { options: pinned },
-  rendered: { options: pinned, isRendered: true },
-};
+const ways: Readonly<Record<string, Variant>> = { installed: { installer: 3 }, rendered: { isRendered: true } };
 const stories = Object.entries(ways).map(([name, variant]) => ({ name, variant, starling: new StoryRelease(name) }));
 type Story = (typeof stories)[number];
 /** The ids of the nodes of each installation before its first upgrade. */
@@ -66,7 +61,7 @@ it.concurrent.each(stories)(`$name: ${lastRelease} learns a site`, async ({ name
   identities.set(name, await idsOf(starling));
 });
 
-// The installations take turns, because three rollouts at once would overload two cores.
+// The installations take turns, because their rollouts together would overload two cores.
 it.each(stories)('$name: the upgrade keeps every node, and sends no message', expectQuietUpgrade);
 
 it.each(stories)('$name: the rollback keeps every node, and sends no message', async (story) => {

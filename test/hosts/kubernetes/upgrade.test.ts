@@ -36,8 +36,7 @@ beforeAll(async () => {
     'networkPolicy.enabled=true',
     // The test reads the metrics through the API server, which is no pod.
     'networkPolicy.metricsFrom[0].ipBlock.cidr=0.0.0.0/0',
-    // The cluster has only today's images, whose web UI needs this setting beside the earlier chart.
-    'ui.env.STARLING_GATEWAY_TOKEN_SCOPE=none',
+    // The cluster has only today's images.
     `image.node.tag=${currentVersion}`,
     `image.ui.tag=${currentVersion}`,
   ];
@@ -84,7 +83,6 @@ function countWebUis(): Promise<string> {
 }
 
 describe(`upgrade and removal${withoutPrevious}`, () => {
-  // The chart refuses the defaults of the last release, so the first option must replace them.
   const options = ['--reset-then-reuse-values', '--reuse-values'];
 
   it.each(options)('%s keeps the identity of every node and marks no node as failed', async (option) => {
