@@ -153,7 +153,7 @@ export const stages: readonly Stage[] = [
     name: 'returns',
     isInGate: false,
     hangMinutes: 30,
-    steps: [{ projects: ['long-processes'], filters: ['same-past', 'receivers', 'channels'], workers: 3 }],
+    steps: [{ projects: ['long-processes'], filters: ['same-past', 'receivers'], workers: 3 }],
   },
   {
     name: 'bench',

@@ -5,7 +5,7 @@ import { pathsToRead } from './scale/reads.mjs';
 
 const maxStallMs = 250;
 
-/** The last release runs under today's script, because its own script ends with an exception in 0.8.0. */
+/** The last release runs under today's script, so that both programs answer the same requests. */
 export const statesOwnBaseline = true;
 
 export async function measure({ releasedProgram, ...options }) {

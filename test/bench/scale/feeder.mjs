@@ -21,7 +21,7 @@ const [{ machines: count, ports, nodeId, bundles, authority }] = await once(proc
 
 const identities = createIdentities(count - 1, authority);
 const model = modelOf(bundles, count);
-const paces = pacesOf(count, model);
+const paces = pacesOf(count);
 const network = {
   model,
   members: count,

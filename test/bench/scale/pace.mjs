@@ -1,5 +1,5 @@
-/** When the played machines publish. They follow the rules of the measured program (PROTOCOL 8.1 and 8.18 to 8.21). */
-import { limits, paceOfScrapes, protocolCapabilities } from '@starling/gossip';
+/** When the played machines publish. They follow the protocol (PROTOCOL 8.1 and 8.18 to 8.21). */
+import { limits, paceOfScrapes } from '@starling/gossip';
 import { scrapeIntervalMs } from '../idle/prometheus.mjs';
 
 /** The bundles of one second arrive within this time, because their routes have different lengths. */
@@ -9,38 +9,33 @@ const waveMs = 300;
  * @typedef {object} Pace
  * @property {number} intervalMs The time between two samples of a machine.
  * @property {number} slowIntervalMs The time between two slow samples of a machine.
- * @property {number | null} roundMs The machines publish in groups on the full seconds of this first part of the
- *   interval. With null, each machine publishes at a moment of its own.
+ * @property {number} roundMs The machines publish in groups on the full seconds of this first part of the interval.
  */
 
 /**
  * Returns the pace of machines with steady values that nobody reads, and their pace while Prometheus scrapes every
  * node and the whole network.
  * @param {number} members
- * @param {{ capabilities: import('@starling/gossip').Capabilities, descriptor: { version: string } }} model
  * @returns {{ atRest: Pace, awake: Pace, scraped: Pace, announcedMs: number }} `announcedMs` is the pace that a scraped
- *   node asks for, or 0 if it asks for every sample.
+ *   node asks for.
  */
-export function pacesOf(members, { capabilities, descriptor }) {
-  const { atRest, awake } = unscrapedPacesOf(members, capabilities);
-  // Releases up to 0.8.0 publish every sample for any scrape.
-  const announcedMs = /^0\.[0-8]\./.test(descriptor.version) ? 0 : paceOfScrapes(scrapeIntervalMs);
+export function pacesOf(members) {
+  const { atRest, awake } = unscrapedPacesOf(members);
+  const announcedMs = paceOfScrapes(scrapeIntervalMs);
   const intervalMs = Math.max(awake.intervalMs, Math.min(announcedMs, atRest.intervalMs));
   return { atRest, awake, scraped: { ...awake, intervalMs }, announcedMs };
 }
 
-function unscrapedPacesOf(members, capabilities) {
+function unscrapedPacesOf(members) {
   const { calmIntervalMs, idleIntervalMs, maxMeasurementIntervalMs } = limits;
   const roundMs = Math.max(1_000, (1_000 * members) / limits.maxSamplesPerSecond);
-  // Releases up to 0.7.0 lack this capability, and they also publish a sample at the moment of each scrape.
-  const canRest = capabilities.names.includes(protocolCapabilities.rests);
   if (members <= limits.maxIdleMembers)
     return {
       atRest: { intervalMs: calmIntervalMs, slowIntervalMs: idleIntervalMs, roundMs },
-      awake: { intervalMs: idleIntervalMs, slowIntervalMs: idleIntervalMs, roundMs: canRest ? roundMs : null },
+      awake: { intervalMs: idleIntervalMs, slowIntervalMs: idleIntervalMs, roundMs },
     };
   const awake = { intervalMs: roundMs, slowIntervalMs: 10 * Math.min(roundMs, maxMeasurementIntervalMs), roundMs };
-  const rests = canRest && members <= limits.maxRestingMembers;
+  const rests = members <= limits.maxRestingMembers;
   return { atRest: rests ? { ...awake, intervalMs: calmIntervalMs } : awake, awake };
 }
 
@@ -51,7 +46,7 @@ function unscrapedPacesOf(members, capabilities) {
  * @param {number} nowMs
  */
 export function lastTurnMs({ intervalMs, roundMs }, place, nowMs) {
-  const seconds = (place * (roundMs ?? intervalMs)) / 1_000;
-  const offsetMs = Math.round(1_000 * Math.floor(seconds) + (seconds % 1) * (roundMs === null ? 1_000 : waveMs));
+  const seconds = (place * roundMs) / 1_000;
+  const offsetMs = Math.round(1_000 * Math.floor(seconds) + (seconds % 1) * waveMs);
   return offsetMs + intervalMs * Math.floor((nowMs - offsetMs) / intervalMs);
 }

@@ -99,7 +99,7 @@ export async function prepareNode({ folder, authority, name, seeds }) {
 export class RealNode {
   /** Whether the node's log says that the node is downloading the network. */
   isCatchingUp = false;
-  /** The time from the start until the node had every member with its values; undefined for releases up to 0.8.0. */
+  /** The time from the start until the node had every member with its values. */
   presentAfterMs;
   /** Each member that the node has called failed, with the time since the node's start. */
   failures = [];

@@ -111,11 +111,8 @@ describe.skipIf(skipReason !== '')(`Events and values beside ${lastRelease}${ski
     const seen = follow(receiver);
     await expect.poll(() => receiver.members().find(({ id }) => id === sender.id)?.state, poll).toBe('alive');
     await Promise.all([sender.joined, receiver.joined]);
-    // That node keeps only the newest batch, so each round waits for the previous round.
-    for (let from = 0; from < keys.length; from += 100) {
-      await Promise.all(keys.slice(from, from + 100).map((key) => sender.broadcast('invalidated', Buffer.from(key))));
-      await expect.poll(() => seen.length, poll).toBeGreaterThanOrEqual(from + 100);
-    }
+    await Promise.all(keys.map((key) => sender.broadcast('invalidated', Buffer.from(key))));
+    await expect.poll(() => seen.length, poll).toBeGreaterThanOrEqual(keys.length);
     expect(seen).toEqual(keys);
     const view = (await relay.get<NodesResponse>('/v1/nodes')) as NodesResponse;
     expect(view.nodes.map(({ name, state }) => `${name} ${state}`).sort()).toEqual([

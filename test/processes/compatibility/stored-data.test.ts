@@ -213,8 +213,12 @@ describe.each(versions)("the files that %s wrote, once today's node runs,", (ver
         readFileSync(join(fixture, 'web-1', name), 'utf8'),
       );
     for (const program of ['node', 'gateway'] as const) {
-      // The listen address depends on the IP addresses of this machine.
-      const { STARLING_LISTEN: _listen, ...invited } = new HostFolder(join(fixture, 'web-1')).variables(program);
+      // The listen address depends on the IP addresses of this machine. The stored scope is the default.
+      const {
+        STARLING_LISTEN: _listen,
+        STARLING_GATEWAY_TOKEN_SCOPE: _scope,
+        ...invited
+      } = new HostFolder(join(fixture, 'web-1')).variables(program);
       expect(new HostFolder(site.file('again')).variables(program)).toMatchObject(invited);
     }
   });
