@@ -84,7 +84,7 @@ timeout, the change may have been made.
 
 In these cases, repeat the request with the same header \`Idempotency-Key\`, such as a UUID. A node remembers its last 128
 keys. Other nodes and a restarted node recognize the keys of the silences and notes that they list, and of each node's last
-four marks. A node of 0.9.0 ignores the header.
+four marks.
 
 ## Errors
 
