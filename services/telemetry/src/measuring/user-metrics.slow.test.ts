@@ -1,8 +1,9 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.ts';
 import { userMetricCollector, type UserMetricSources } from './user-metrics.ts';
 import { readExporter } from './user-sources.ts';
@@ -40,10 +41,10 @@ function open(sources: Partial<UserMetricSources> = { directory: machine.root },
 }
 
 /** Returns the URL of an exporter. */
-async function startExporter(listener: RequestListener): Promise<string> {
+async function startExporter(listener: RequestListener, port = 0): Promise<string> {
   const server = createServer(listener);
   servers.push(server);
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
 }
 
@@ -302,6 +303,11 @@ describe('exporters', () => {
     expect(await open({ exporters: [url], selected: ['orders_total'] }).values()).toEqual({ orders_total: 5 });
   });
 
+  it('may listen at a port that browsers block', async () => {
+    const url = await startExporter((_, response) => response.end('orders_total 5'), 10_080);
+    expect(await open({ exporters: [url], selected: ['orders_total'] }).values()).toEqual({ orders_total: 5 });
+  });
+
   it('name each selection that matches nothing, and log it once', async () => {
     const url = await startExporter((_, response) => response.end('orders_total 5\nqueue_length 1\n'));
     const exporters = open({ exporters: [url], selected: ['orders_total', 'queue_lenght', 'node_*'] });
@@ -361,10 +367,11 @@ describe('exporters', () => {
   });
 
   it('a request ends at whatever moment after its headers it is cancelled', async () => {
-    const url = await startExporter((_, response) => response.end('a 1\n'.repeat(5_000)));
-    const realFetch = fetch;
-    const spy = vi.spyOn(globalThis, 'fetch');
-    onTestFinished(() => spy.mockRestore());
+    let requests = 0;
+    // Every second response never ends.
+    const url = await startExporter((_, response) =>
+      requests++ % 2 === 0 ? response.end('a 1\n') : response.write('a 1\n'),
+    );
     const statuses = new Set<string>();
     for (let turns = 0; turns < 40; turns++) {
       const attempt = new AbortController();
@@ -372,10 +379,12 @@ describe('exporters', () => {
         for (let turn = 0; turn < turns; turn++) await Promise.resolve();
         attempt.abort();
       };
-      spy.mockImplementation((...request) => realFetch(...request).finally(() => void abortLater()));
+      const onHeaders = (): void => void abortLater();
+      subscribe('http.client.response.finish', onHeaders);
       const [{ status }] = await Promise.allSettled([
         readExporter(url, () => true, { series: 5_000, seriesCharacters: 5_000 }, attempt.signal),
       ]);
+      unsubscribe('http.client.response.finish', onHeaders);
       statuses.add(status);
     }
     expect(statuses).toContain('rejected');

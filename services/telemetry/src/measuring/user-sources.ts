@@ -1,5 +1,8 @@
 /** Reads one text file or exporter with metrics of users. Neither may block, fill the memory, or reach other machines unasked. */
+import { get, type IncomingMessage, type RequestOptions } from 'node:http';
+import { get as getSecurely } from 'node:https';
 import { setImmediate } from 'node:timers/promises';
+import { urlToHttpOptions } from 'node:url';
 import { TextDecoder } from 'node:util';
 import type { Host, OpenFile } from '../machine/host.ts';
 import { encodingOf } from '@starling/runtime';
@@ -104,27 +107,45 @@ export async function readExporter(
   cancelled: AbortSignal,
 ): Promise<MetricsText> {
   const response = await request(new URL(url), cancelled, maxRedirects);
-  const type = response.headers.get('content-type') ?? '';
+  const { statusCode = 0, headers } = response;
+  const type = headers['content-type'] ?? '';
+  const isOk = statusCode >= 200 && statusCode < 300;
   const reader = new TextReader(isSelected, { ...textLimits, ...budget });
-  if (!response.ok) reader.fail(`the response has status ${response.status}`);
-  if (response.ok && response.body !== null) await reader.read(response.body, true);
-  else await response.body?.cancel();
+  try {
+    if (isOk) await reader.read(response, true);
+    else reader.fail(`the response has status ${statusCode}`);
+  } catch (error) {
+    // Node.js says only "aborted" if the connection ends before the response does.
+    throw response.errored === error ? new Error('other side closed') : error;
+  } finally {
+    response.destroy();
+  }
   const page = reader.result();
   // Some exporters send their metrics with the wrong type, so the type only explains a failure.
-  if (response.ok && page.error !== undefined && page.series.length === 0 && /html|json|protobuf/.test(type))
+  if (isOk && page.error !== undefined && page.series.length === 0 && /html|json|protobuf/.test(type))
     throw new Error(`the response is ${type.split(';')[0]}, not metrics: check the path of the URL`);
   return page;
 }
 
-async function request(url: URL, cancelled: AbortSignal, redirects: number): Promise<Response> {
-  const headers = { accept: 'text/plain;version=0.0.4' };
-  const response = await fetch(url, { redirect: 'manual', headers, signal: cancelled });
-  const location = response.headers.get('location');
-  if (response.status < 300 || response.status >= 400 || location === null || redirects === 0) return response;
-  await response.body?.cancel();
+async function request(url: URL, cancelled: AbortSignal, redirects: number): Promise<IncomingMessage> {
+  const headers = { accept: 'text/plain;version=0.0.4', 'accept-encoding': 'identity', 'user-agent': 'Starling' };
+  const response = await openPage({ ...urlToHttpOptions(url), headers, signal: cancelled });
+  const { statusCode = 0 } = response;
+  const { location } = response.headers;
+  if (statusCode < 300 || statusCode >= 400 || location === undefined || redirects === 0) return response;
+  response.destroy();
   const target = URL.canParse(location, url.href) ? new URL(location, url) : null;
   if (target?.origin !== url.origin) throw new Error('it redirects to another address');
   return request(target, cancelled, redirects - 1);
+}
+
+/**
+ * Requests a page of metrics on a connection of its own. The caller must read the response to its end, or destroy it.
+ * `fetch` is not used, because it refuses the ports that browsers block, such as 10080 of TiDB.
+ */
+export function openPage(options: RequestOptions): Promise<IncomingMessage> {
+  const send = options.protocol === 'https:' ? getSecurely : get;
+  return new Promise((resolve, reject) => send({ ...options, agent: false }, resolve).on('error', reject));
 }
 
 /** Keeps only the selected series of a text. */
