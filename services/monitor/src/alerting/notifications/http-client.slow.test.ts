@@ -1,3 +1,4 @@
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { createSecureServer } from 'node:http2';
@@ -6,6 +7,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { AddressMemory } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createTestAuthority } from '../../../../../test/support/authority.ts';
@@ -147,15 +149,28 @@ describe('the route', async () => {
     expect((await send(byName(await serveTls()), options))?.message).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
   });
 
-  it('trusts the authorities of the system and of the setting, and otherwise says what to do', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'starling-ca-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    writeFileSync(join(folder, 'bundle.crt'), cert);
+  it('trusts the authorities of the setting, and otherwise says what to do', async () => {
     const origin = await serveTls();
     expect((await send(origin))?.message).toMatch(/UNABLE_TO_VERIFY.*STARLING_NOTIFY_CA_FILE/);
     expect(await send(origin, { authorities: cert })).toBeNull();
-    for (const variable of ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS'])
-      expect(await send(origin, { environment: { [variable]: join(folder, 'bundle.crt') } })).toBeNull();
+  });
+
+  // Node.js reads these variables once, so each needs a process. On macOS, the system's authorities are in the keychain.
+  it.each(
+    process.platform === 'linux' ? ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS'] : ['NODE_EXTRA_CA_CERTS'],
+  )('trusts the authorities that %s names', async (variable) => {
+    const folder = mkdtempSync(join(tmpdir(), 'starling-ca-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'bundle.crt'), cert);
+    const program = `
+        import { HttpClient } from '${new URL('http-client.ts', import.meta.url)}';
+        const client = new HttpClient({ environment: {}, userAgent: 'test' });
+        await client.send({ url: new URL('${await serveTls()}'), body: 'text', secretHeaders: {} });
+        console.log('sent');
+        await client.close();`;
+    const env = { [variable]: variable === 'SSL_CERT_DIR' ? folder : join(folder, 'bundle.crt') };
+    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], { env });
+    expect(stdout).toBe('sent\n');
   });
 
   it('obeys HTTP_PROXY, HTTPS_PROXY and NO_PROXY', async () => {

@@ -15,6 +15,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 type Headers = Readonly<Record<string, string>>;
 
 export interface HttpClientOptions extends TrustOptions {
+  /** The variables that name a proxy. */
+  readonly environment: Environment;
   readonly userAgent: string;
   readonly timeoutMs?: number;
   /** Resolves the host names of notification services and proxies. */

@@ -23,7 +23,7 @@ function addressOf(url: string) {
 }
 
 function send(url: string, options: Partial<MailClientOptions> = {}, sent = message) {
-  const client = new MailClient({ environment: {}, authorities: authority.root, ...options });
+  const client = new MailClient({ authorities: authority.root, ...options });
   return client.send(addressOf(url), mail.request(sent, context)).catch((error: DeliveryError) => error);
 }
 

@@ -17,14 +17,13 @@ export function openSystemProbes(version: string, replacements: Partial<ProbeToo
   const secureContext = (authorities: string | undefined): SecureContext => {
     // Browsers accept servers without secure renegotiation (RFC 5746), which OpenSSL 3 rejects by default.
     const secureOptions = constants.SSL_OP_LEGACY_SERVER_CONNECT;
-    const context =
-      contexts.get(authorities) ?? trustedContext({ environment: process.env, authorities, secureOptions });
+    const context = contexts.get(authorities) ?? trustedContext({ authorities, secureOptions });
     contexts.set(authorities, context);
     return context;
   };
   const certificates = new Map<string | undefined, readonly X509Certificate[]>();
   const trustedRoots = (authorities: string | undefined): readonly X509Certificate[] => {
-    const roots = certificates.get(authorities) ?? trustedCertificates({ environment: process.env, authorities });
+    const roots = certificates.get(authorities) ?? trustedCertificates({ authorities });
     certificates.set(authorities, roots);
     return roots;
   };

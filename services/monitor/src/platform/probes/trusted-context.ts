@@ -1,10 +1,9 @@
 /** The TLS and connection settings that notifications over HTTP and over SMTP share. */
 import { X509Certificate } from 'node:crypto';
-import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
+import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls';
 import { readForeignFile } from '@starling/runtime';
 
 export interface TrustOptions {
-  readonly environment: Readonly<Record<string, string | undefined>>;
   /** Further certificate authorities, as PEM. */
   readonly authorities?: string | undefined;
   /** Options of OpenSSL, from `crypto.constants`. */
@@ -14,16 +13,6 @@ export interface TrustOptions {
 /** The connect timeout for each IP address of a host. Node.js's default of 250 ms is too short for a distant host. */
 export const addressTimeoutMs = 3_000;
 export const untrustedAdvice = 'add the authority of its certificate to the system, or to STARLING_NOTIFY_CA_FILE';
-
-/** Maximum size of a CA bundle file. A typical system bundle has about 250 kB. */
-const maxBundleBytes = 8 * 2 ** 20;
-/** The paths of the system's CA bundle on Debian and Alpine, Red Hat, SUSE and macOS. */
-const systemBundles = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-  '/etc/ssl/cert.pem',
-];
 
 /** Returns a TLS context that trusts the CAs built into Node.js, the system's CAs, and any CAs given in the options. */
 export function trustedContext(options: TrustOptions): SecureContext {
@@ -44,21 +33,13 @@ export function trustedCertificates(options: TrustOptions): X509Certificate[] {
   });
 }
 
-function trustedBundles({ environment, authorities }: TrustOptions): string[] {
-  const system = firstReadable([environment['SSL_CERT_FILE'], ...systemBundles]);
-  const extra = firstReadable([environment['NODE_EXTRA_CA_CERTS']]);
-  return [rootCertificates, system, extra, authorities ?? []].flat();
-}
-
-function firstReadable(paths: readonly (string | undefined)[]): string[] {
-  for (const path of paths) {
-    try {
-      if (path) return [readForeignFile(path, maxBundleBytes)];
-    } catch {
-      // Try the next path. Each operating system keeps its CA bundle at only one of these paths.
-    }
-  }
-  return [];
+function trustedBundles({ authorities }: TrustOptions): string[] {
+  return [
+    getCACertificates('bundled'),
+    getCACertificates('system'),
+    getCACertificates('extra'),
+    authorities ?? [],
+  ].flat();
 }
 
 /**
