@@ -24,7 +24,7 @@ export async function requestMember(
   connection: MemberTls | TLSSocket,
 ): Promise<Response> {
   const undici = await import('undici');
-  const dispatcher = new undici.Agent({ connect: connectorOf(connection, request.signal) });
+  const dispatcher = new undici.Agent({ connect: connectorOf(connection) });
   try {
     const { statusCode, body } = await undici.request(url, { ...request, dispatcher });
     return new Response(await body.text(), { status: statusCode });
@@ -33,9 +33,8 @@ export async function requestMember(
   }
 }
 
-function connectorOf(connection: MemberTls | TLSSocket, signal: AbortSignal): NonNullable<Agent.Options['connect']> {
+function connectorOf(connection: MemberTls | TLSSocket): NonNullable<Agent.Options['connect']> {
   if (connection instanceof TLSSocket) return (_, callback) => callback(null, connection);
   // Certificates name no hosts. Only a member of the network has a certificate under these roots.
-  // The socket gets the signal too, because undici ignores the signal of a request while it is still connecting.
-  return { ...connection, checkServerIdentity: () => undefined, signal };
+  return { ...connection, checkServerIdentity: () => undefined };
 }
