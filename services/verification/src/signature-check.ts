@@ -152,7 +152,7 @@ export function payloadOf(bundle: Bundle | undefined, kind: number): Uint8Array 
 /** Null for text that is not base64. */
 export function fromBase64(text: string): Uint8Array | null {
   try {
-    return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+    return Uint8Array.fromBase64(text);
   } catch {
     return null;
   }

@@ -5,22 +5,13 @@ export type NodeId = string;
 
 export const nodeIdBytes = 32;
 
-/** Character codes. */
-const digits = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
-
 export function toHex(bytes: Uint8Array): string {
-  const codes: number[] = [];
-  for (let i = 0; i < bytes.length; i++)
-    codes.push(digits[(bytes[i] as number) >> 4] as number, digits[(bytes[i] as number) & 15] as number);
-  return String.fromCharCode(...codes);
+  return bytes.toHex();
 }
 
 /** Null unless `text` is an even number of lowercase hexadecimal digits. */
 export function fromHex(text: string): Uint8Array | null {
-  if (text.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text)) return null;
-  const bytes = new Uint8Array(text.length / 2);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = Number.parseInt(text.slice(2 * i, 2 * i + 2), 16);
-  return bytes;
+  return text.length % 2 === 0 && /^[0-9a-f]*$/.test(text) ? Uint8Array.fromHex(text) : null;
 }
 
 export function isNodeId(text: string): text is NodeId {
