@@ -119,12 +119,8 @@ function counterName(name: string): string {
 function defineSeries(name: string, type: MetricType, labels: object, unit = unitOfName(name)): SeriesDefinition {
   const pairs = Object.entries(labels).filter(([, value]) => value !== undefined && value !== null);
   // Two values that differ only in halves of surrogate pairs would arrive as one series, which makes the descriptor unreadable.
-  const attributes = Object.fromEntries(pairs.map(([key, value]) => [key, wellFormed(String(value))]));
-  return { name, attributes, unit: wellFormed(unit), type };
-}
-
-function wellFormed(text: string): string {
-  return text.replaceAll(/\p{Cs}/gu, '\uFFFD');
+  const attributes = Object.fromEntries(pairs.map(([key, value]) => [key, String(value).toWellFormed()]));
+  return { name, attributes, unit: unit.toWellFormed(), type };
 }
 
 /** @throws TypeError */

@@ -182,10 +182,9 @@ function isPartOfNumber(code: number): boolean {
 
 /** A value that has a backslash, or the first character of the text after it, does not match. */
 function patternOfGoodAnswer({ field, until, isList }: Step): string {
-  const escape = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-  if (isList) return `[^\\n ,]*(?! : )${escape(until)}`;
-  const value = field === 'status' ? '(?:2\\d\\d|304)' : `[^\\n\\\\${escape(until.slice(0, 1))}]*`;
-  return (field === 'host' || field === 'duration' ? `(${value})` : value) + escape(until);
+  if (isList) return `[^\\n ,]*(?! : )${RegExp.escape(until)}`;
+  const value = field === 'status' ? '(?:2\\d\\d|304)' : `[^\\n\\\\${RegExp.escape(until.slice(0, 1))}]*`;
+  return (field === 'host' || field === 'duration' ? `(${value})` : value) + RegExp.escape(until);
 }
 
 /** A visitor can put any text into a path, but the server escapes its quotation marks. So a visitor cannot forge a status. */
