@@ -1,4 +1,5 @@
 import { descriptorError, metricId } from '@starling/gossip';
+import * as successor from '@prometheus-io/client';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
@@ -99,6 +100,22 @@ it('a registry gives its default metrics, its counters and the sums of its histo
     'size_bytes{app="shop",quantile="0.5"}': 9,
   });
   expect([Object.keys(values).filter((id) => id.includes('_bucket')), errors]).toEqual([[], []]);
+});
+
+it('a registry of @prometheus-io/client, the successor of prom-client, is published with its default labels', async () => {
+  const { metrics, errors, sample } = openMetrics();
+  const register = new successor.Registry();
+  const common = { help: 'Help', registers: [register] };
+  register.setDefaultLabels({ app: 'shop' });
+  metrics.addRegistry(register);
+  new successor.Counter({ ...common, name: 'requests_total', labelNames: ['status'] }).inc({ status: 200 }, 3);
+  new successor.Histogram({ ...common, name: 'request_seconds' }).observe(0.25);
+  expect(await sample()).toEqual({
+    'requests_total{app="shop",status="200"}': 3,
+    'request_seconds_sum{app="shop"}': 0.25,
+    'request_seconds_count{app="shop"}': 1,
+  });
+  expect(errors).toEqual([]);
 });
 
 it('a metric of a registry that fails or has too many series harms no other metric', async () => {
