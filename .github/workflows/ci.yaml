@@ -18,12 +18,12 @@ jobs:
     # The limit leaves room for a runner without caches, and for the further cases of the nightly run.
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # The compatibility tests build earlier releases from the git history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
       # Root is needed to install tools, and for the network namespaces of the test hosts.
@@ -41,19 +41,19 @@ jobs:
     env:
       STARLING_TEST_KUBECONFIG: /tmp/starling-test.kubeconfig
     steps:
-      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # The tests upgrade from the chart of the last release.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
-      - uses: helm/kind-action@a1b0e391336a6ee6713a0583f8c6240d70863de3 # v1.12.0
+      - uses: helm/kind-action@ea822c7bf1874f08e5a491df991c228edffc3376 # v1.15.2
         with:
           install_only: true
-          version: v0.30.0
-          kubectl_version: v1.34.0
+          version: v0.34.0
+          kubectl_version: v1.38.0
       - name: Create a cluster with cert-manager and Prometheus
         run: test/hosts/kubernetes/kind.sh
       - run: npm ci

@@ -22,15 +22,15 @@ jobs:
     outputs:
       registry: ${{ steps.registry.outputs.name }}
     steps:
-      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
       # Only one `rm` in the image for arm64 runs under QEMU.
-      - uses: docker/setup-qemu-action@96fe6ef7f33517b61c61be40b68a1882f3264fb8 # v4.2.0
-      - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
+      - uses: docker/setup-qemu-action@99012661954931238ded8c8b007157a8430204e1 # v4.4.0
+      - uses: docker/setup-buildx-action@f87e5991a6d7451dcb8d9637bfbc97413f497069 # v4.4.1
       # The name of an image must be in lower case, and the name of an owner need not be.
       - name: Choose the registry
         id: registry
@@ -40,7 +40,7 @@ jobs:
           REGISTRY: ${{ steps.registry.outputs.name }}
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
         run: npm run release -- --registry "$REGISTRY" --platforms linux/amd64,linux/arm64 ${TAG:+--tag "$TAG"}
-      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: release
           path: release/
@@ -59,23 +59,23 @@ jobs:
       REGISTRY: ${{ needs.build.outputs.registry }}
       STARLING_TEST_KUBECONFIG: /tmp/starling-test.kubeconfig
     steps:
-      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
-      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: release
           path: release/
       - name: Install skopeo, which the runner for arm64 lacks
         run: sudo apt-get update && sudo apt-get install --yes skopeo
-      - uses: helm/kind-action@a1b0e391336a6ee6713a0583f8c6240d70863de3 # v1.12.0
+      - uses: helm/kind-action@ea822c7bf1874f08e5a491df991c228edffc3376 # v1.15.2
         with:
           install_only: true
-          version: v0.30.0
-          kubectl_version: v1.34.0
+          version: v0.34.0
+          kubectl_version: v1.38.0
       - name: Create a cluster
         run: test/hosts/kubernetes/kind.sh
       - name: Start the archive, the images and the chart
@@ -99,14 +99,16 @@ jobs:
       REGISTRY: ${{ needs.build.outputs.registry }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: release
           path: release/
       - name: Verify the checksums
         working-directory: release
         run: sha256sum --check SHA256SUMS
-      - uses: sigstore/cosign-installer@7e8b541eb2e61bf99390e1afd4be13a184e9ebc5 # v3.10.1
+      - uses: sigstore/cosign-installer@881c63bd87e38389154debd8331404ce7ca8a3ab # v4.1.4
+        with:
+          cosign-release: v3.1.7
       - name: Publish and sign the images and the chart
         id: publish
         env:
@@ -131,25 +133,25 @@ jobs:
             echo "${name##*/}=$digest" >> "$GITHUB_OUTPUT"
           done
       - name: Attest the provenance of the node image
-        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         with:
           subject-name: ${{ env.REGISTRY }}/starling-node
           subject-digest: ${{ steps.publish.outputs.starling-node }}
           push-to-registry: true
       - name: Attest the provenance of the web UI image
-        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         with:
           subject-name: ${{ env.REGISTRY }}/starling-ui
           subject-digest: ${{ steps.publish.outputs.starling-ui }}
           push-to-registry: true
       - name: Attest the provenance of the chart
-        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         with:
           subject-name: ${{ env.REGISTRY }}/charts/starling
           subject-digest: ${{ steps.publish.outputs.starling }}
           push-to-registry: true
       - name: Attest the provenance of the packages and archives
-        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         with:
           subject-path: release/*
       - name: Publish the packages, archives and checksums

@@ -13,12 +13,12 @@ kubeadmConfigPatches:
     kind: KubeletConfiguration
     syncFrequency: 10s
 END
-helm install cert-manager oci://quay.io/jetstack/charts/cert-manager --version v1.19.1 \
+helm install cert-manager oci://quay.io/jetstack/charts/cert-manager --version v1.22.0 \
   --namespace cert-manager --create-namespace --wait --values k8s/cert-manager-values.yaml
 
 # The operator's CRDs are too large for the annotation that a client-side apply adds.
 kubectl apply --server-side \
-  --filename https://github.com/prometheus-operator/prometheus-operator/releases/download/v0.85.0/bundle.yaml
+  --filename https://github.com/prometheus-operator/prometheus-operator/releases/download/v0.96.0/bundle.yaml
 kubectl wait crd/prometheuses.monitoring.coreos.com --for=condition=Established --timeout=1m
 kubectl apply --filename test/hosts/kubernetes/prometheus.yaml
 kubectl --namespace monitoring wait prometheus/starling-test --for=condition=Available --timeout=5m
