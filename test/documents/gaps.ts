@@ -1,5 +1,5 @@
 /** docs/reference/gaps.md, from the table of the reasons why something is not watched. */
-import { type GapReason, gapReasons } from '@starling/contract';
+import { type GapReason, gapReasons } from '@starling/monitor/api';
 import { code, page, table } from './markdown.ts';
 
 const sections: Readonly<Record<GapReason['class'], readonly [title: string, introduction: string]>> = {

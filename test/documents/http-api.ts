@@ -1,5 +1,6 @@
 /** Generates docs/reference/http-api.md from the route table. */
-import { type ApiRoute, apiRoutes, paths, problems } from '@starling/contract';
+import { type ApiRoute, paths, problems } from '@starling/contract';
+import { apiDescription, monitorRoutes } from '@starling/monitor/api';
 import { describeApi } from '../../services/node/src/api/openapi.ts';
 import { code, page, table } from './markdown.ts';
 
@@ -13,7 +14,7 @@ interface Route extends RouteSchema {
 }
 
 function nodeRoutes(): readonly Route[] {
-  const sorted = Object.values<ApiRoute>(apiRoutes).toSorted(
+  const sorted = Object.values<ApiRoute>(monitorRoutes).toSorted(
     (a, b) => a.path.localeCompare(b.path, 'en') || a.method.localeCompare(b.method, 'en'),
   );
   const routes = sorted.map(({ method, path, summary, query }) => ({
@@ -36,7 +37,9 @@ function nodeRoutes(): readonly Route[] {
 }
 
 function gatewayRoutes(): readonly Route[] {
-  const { paths: gatewayPaths } = describeApi({}) as { paths: Record<string, Record<string, RouteSchema>> };
+  const { paths: gatewayPaths } = describeApi({}, apiDescription) as {
+    paths: Record<string, Record<string, RouteSchema>>;
+  };
   return Object.entries(gatewayPaths)
     .toSorted(([a], [b]) => a.localeCompare(b, 'en'))
     .flatMap(([path, operations]) =>

@@ -1,5 +1,5 @@
 /** Generates docs/reference/messages.txt, which has the messages of every kind of finding as a chat gets them. */
-import { describeAffected, type Finding } from '@starling/contract';
+import { describeAffected, type Finding } from '@starling/monitor/api';
 import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { withFaultsOfMostMachines } from '../../services/monitor/src/core/causes/most-machines.ts';
 import { Graph } from '../../services/monitor/src/core/causes/graph.ts';

@@ -1,5 +1,5 @@
 /** docs/reference/no-message.md, from the table of the reasons why a finding sends no message. */
-import { type QuietReason, quietReasons } from '@starling/contract';
+import { type QuietReason, quietReasons } from '@starling/monitor/api';
 import { code, page, table } from './markdown.ts';
 
 const sections: Readonly<Record<QuietReason['class'], readonly [title: string, introduction: string]>> = {

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { type Installation, installations, printedCommands } from '@starling/contract';
+import { type Installation, installations } from '@starling/contract';
+import { monitorCommands } from '@starling/monitor/api';
 import { expectAdditionsIn, printedEdits } from '../support/printed-commands.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -17,7 +18,7 @@ const runners: Readonly<Record<Installation, readonly string[]>> = {
 
 it.each(installations)('each command for the installation %s has a test that runs it', (installation) => {
   const tests = runners[installation].map(read).join('\n').replaceAll(/\s+/g, '');
-  const tasks = Object.entries(printedCommands).flatMap(([task, row]) => (installation in row ? task : []));
+  const tasks = Object.entries(monitorCommands).flatMap(([task, row]) => (installation in row ? task : []));
   const calls = [...tasks.map((task) => `printed('${installation}','${task}'`), `printedEdits('${installation}')`];
   expect(calls.filter((call) => !tests.includes(call))).toEqual([]);
 });

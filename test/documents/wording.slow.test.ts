@@ -1,5 +1,5 @@
 /** Every kind of finding passes through every output, on machines and services whose names are English verbs. */
-import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/contract';
+import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/monitor/api';
 import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { describe, expect, it } from 'vitest';
 import { formatStatusOfTeam } from '../../services/cli/src/monitor/commands/status.ts';

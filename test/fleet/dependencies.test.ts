@@ -1,6 +1,6 @@
 /** Edges that nodes learn from sockets, and the findings that follow from them. No policy here declares `needs`. */
 import { createHash } from 'node:crypto';
-import type { GraphResponse } from '@starling/contract';
+import type { GraphResponse } from '@starling/monitor/api';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runsEverything } from '../support/repetitions.ts';
 import { runCommand } from './rig/command-line.ts';

@@ -1,6 +1,6 @@
 /** Services that run, but keep their clients waiting or answer with errors. The only configuration is one check. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { describeIncidentTitle, incidentIdOfFinding } from '@starling/contract';
+import { describeIncidentTitle, incidentIdOfFinding } from '@starling/monitor/api';
 import { plantedSecrets } from '../../services/monitor/src/traffic/examination/secrets.fixture.ts';
 import { runCommand } from './rig/command-line.ts';
 import { Fleet } from './rig/fleet.ts';

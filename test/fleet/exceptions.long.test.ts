@@ -10,7 +10,7 @@ import type { ServiceSpec } from './rig/service.ts';
 import { clusterScenarioOf } from './search/cluster/generator.ts';
 import { expectRightAnswers } from './search/expect.ts';
 import { scenarioOf } from './search/generator.ts';
-import { incidentLabelOf } from '@starling/contract';
+import { incidentLabelOf } from '@starling/monitor/api';
 
 const app: ServiceSpec = { name: 'app', ports: [80], calls: ['host-3:5432'] };
 const database: ServiceSpec = { name: 'postgresql', ports: [5_432] };

@@ -1,5 +1,5 @@
 /** The faults and the ordinary acts of a Kubernetes cluster of three machines, with all default times. */
-import type { WorkloadsResponse } from '@starling/contract';
+import type { WorkloadsResponse } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { chooseCircumstance, playFault } from './rig/circumstances.ts';
 import { expectToldUnderStalls } from './rig/starvation.ts';

@@ -1,5 +1,5 @@
 /** A rise of client errors or redirects is a warning if it begins with a change on the site's path. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.ts';
 import { runCommand } from './rig/command-line.ts';

@@ -1,5 +1,5 @@
 /** No logic reads a sentence, so a user can reword every rule. */
-import { groupByIncident } from '@starling/contract';
+import { groupByIncident } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { defaultRules } from '../../services/monitor/src/core/rules/rules.ts';
 import { Fleet } from './rig/fleet.ts';

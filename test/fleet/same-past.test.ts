@@ -1,5 +1,5 @@
 /** A node that was away tells the same past as its peers, and a later decision changes no earlier moment. */
-import type { IncidentInfo } from '@starling/contract';
+import type { IncidentInfo } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { Fleet, type FleetSpec } from './rig/fleet.ts';
 import { hosts, nginx } from './rig/layouts.ts';

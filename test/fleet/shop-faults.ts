@@ -1,5 +1,5 @@
 /** Plants root faults under a shop of three tiers, amid unrelated changes, and reads the messages that people get. */
-import { describeFinding } from '@starling/contract';
+import { describeFinding } from '@starling/monitor/api';
 import { expect } from 'vitest';
 import { chooseCircumstance, playFault } from './rig/circumstances.ts';
 import { expectToldUnderStalls } from './rig/starvation.ts';

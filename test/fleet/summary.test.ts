@@ -1,5 +1,5 @@
 /** One answer to "what happened last night?", which admits the times without data. */
-import { summarySentenceOf } from '@starling/contract';
+import { summarySentenceOf } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { runCommand } from './rig/command-line.ts';
 import { Fleet } from './rig/fleet.ts';

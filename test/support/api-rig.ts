@@ -3,6 +3,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { paths } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { afterEach, beforeAll, beforeEach } from 'vitest';
 import WebSocket from 'ws';
@@ -52,8 +53,13 @@ export class ApiRig {
   }
 
   /** Starts the API, by default with mutual TLS. */
-  async open(changes: Partial<ApiOptions> = {}): Promise<void> {
+  async open(
+    changes: Partial<Omit<ApiOptions, 'handlers'>> & { readonly handlers?: Partial<MonitorRouteHandlers> } = {},
+  ): Promise<void> {
     const findings = findingsOfView(this.view);
+    const handlers: Partial<MonitorRouteHandlers> = {
+      testNotifications: () => ({ asOf: this.view.asOf(), sinks: [{ name: 'webhook example.org', error: null }] }),
+    };
     const api = await startApi({
       view: this.view,
       dismiss: () => undefined,
@@ -61,9 +67,8 @@ export class ApiRig {
       onViewed: () => undefined,
       findings,
       plugInHandlers: monitorHandlers(findings, clock),
-      handlers: {
-        testNotifications: () => ({ asOf: this.view.asOf(), sinks: [{ name: 'webhook example.org', error: null }] }),
-      },
+      loadPlugInApi: () => import('@starling/monitor/api'),
+      handlers,
       listen: { host, port: 0 },
       tls: () => this.certificates(),
       cluster: 'starling',

@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { completeFinding, type FindingDraft } from '@starling/monitor/core/findings/finder';
 import { Graph } from '@starling/monitor/core/causes/graph';

@@ -1,5 +1,7 @@
 /** Compares the findings that a node once reported with its past: with `?at=` and with its events. */
-import type { EventsResponse, FindingsResponse, NodesResponse } from '@starling/contract';
+import type { EventsResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { FindingsResponse } from '@starling/monitor/api';
 
 /** The event types that stand for a finding, by the id of the finding. All other findings are named in `conditions`. */
 const eventTypes: Readonly<Record<string, readonly string[]>> = {
@@ -11,7 +13,7 @@ const eventTypes: Readonly<Record<string, readonly string[]>> = {
 /** Describes each finding of the moment that the past lacks. */
 export function findAbsentFromPast(
   moment: FindingsResponse,
-  past: NodesResponse,
+  past: MonitorNodesResponse,
   { events }: EventsResponse,
 ): string[] {
   // A node that has just started does not log the silence of the nodes that it remembers.

@@ -3,27 +3,20 @@
  * that no test of its kind of installation takes from here.
  */
 import { execFileSync } from 'node:child_process';
-import {
-  type CommandInput,
-  type EditInstructions,
-  exampleReceiver,
-  type Installation,
-  instructionsFor,
-  type PolicyEdit,
-  stepsFor,
-  type Task,
-} from '@starling/contract';
+import type { CommandInput, EditInstructions, Installation } from '@starling/contract';
+import { monitorStepsFor, type MonitorTask } from '@starling/monitor/api';
+import { exampleReceiver, instructionsFor, type PolicyEdit } from '@starling/monitor/api';
 import { readPolicy, ruleSettingsOf } from '@starling/monitor/policy';
 import { expect } from 'vitest';
 
 /** Returns the steps of a task, one in each line. `receiver` replaces the example of a receiver. */
 export function printed(
   installation: Installation,
-  task: Task,
+  task: MonitorTask,
   input: CommandInput & { receiver?: string } = {},
 ): string {
   // The command for a checkout differs only by `npx`, which must not run outside a checkout.
-  const texts = stepsFor(task, installation, input).flatMap(({ text }) => (text.startsWith('npx ') ? [] : text));
+  const texts = monitorStepsFor(task, installation, input).flatMap(({ text }) => (text.startsWith('npx ') ? [] : text));
   return texts.join('\n').replaceAll(exampleReceiver, input.receiver ?? 'ntfy:http://127.0.0.1:9099/topic');
 }
 

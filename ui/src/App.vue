@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent, onErrorCaptured, ref, useTemplateRef, watch } from 'vue';
-import { groupByIncident } from '@starling/contract';
+import { groupByIncident } from '@starling/monitor/api';
 import { useEventListener, useTitle } from '@vueuse/core';
 import Notice from './components/Notice.vue';
 import Overview from './monitor/components/Overview.vue';

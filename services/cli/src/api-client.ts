@@ -1,11 +1,14 @@
 /** Asks a node by the operation ids of the API, which decide the path, the method and the type of the answer. */
 import { randomUUID } from 'node:crypto';
-import { type Answers, apiRoutes, type RouteNames } from '@starling/contract';
+import type { RouteNames } from '@starling/contract';
+import { type MonitorAnswers, monitorRoutes } from '@starling/monitor/api';
 import { fetchFrom, gatewayUrl, UnconfirmedError } from './gateway-client.ts';
 import { UsageError } from './usage.ts';
 
-type OperationId = keyof typeof apiRoutes;
-type Query<Id extends OperationId> = { readonly [Name in RouteNames<Id, 'query'>]?: string | undefined };
+type OperationId = keyof typeof monitorRoutes;
+type Query<Id extends OperationId> = {
+  readonly [Name in RouteNames<(typeof monitorRoutes)[Id], 'query'>]?: string | undefined;
+};
 
 export class ApiClient {
   /** A result of `gatewayUrl`. */
@@ -37,8 +40,8 @@ export class ApiClient {
     query: Query<Id> = {},
     id = '',
     kind = '',
-  ): Promise<NoInfer<Answers[Id]>> {
-    return this.#send<Answers[Id]>(operationId, query, id, kind);
+  ): Promise<NoInfer<MonitorAnswers[Id]>> {
+    return this.#send<MonitorAnswers[Id]>(operationId, query, id, kind);
   }
 
   /**
@@ -51,7 +54,7 @@ export class ApiClient {
     query: Query<Id>,
     requestId: string = randomUUID(),
     id = '',
-  ): Promise<NoInfer<Answers[Id]>> {
+  ): Promise<NoInfer<MonitorAnswers[Id]>> {
     if (!/^[\w.:/-]{1,255}$/.test(requestId))
       throw new UsageError('--request-id takes up to 255 letters, digits and the signs . : / - _');
     const answer = this.#send<unknown>(operationId, query, id, '', requestId).catch((error: unknown) => {
@@ -70,7 +73,7 @@ export class ApiClient {
     kind: string,
     requestId?: string,
   ): Promise<Answer> {
-    const { method, path, response } = apiRoutes[operationId];
+    const { method, path, response } = monitorRoutes[operationId];
     const search = this.search(query);
     return fetchFrom(
       this.url,

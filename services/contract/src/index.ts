@@ -2,43 +2,30 @@ export * from '@starling/runtime/basics';
 export * as schemas from './schemas.ts';
 export { paths } from './paths.ts';
 export { queries } from './queries.ts';
+export type * from './api-route.ts';
 export * from './routes.ts';
 export type * from './feature-routes.ts';
-export * from './change-owners.ts';
-export * from './declarer.ts';
-export * from './edit-instructions.ts';
-export * from './facts.ts';
-export * from './finding-text.ts';
-export * from './statement.ts';
-export * from './change-text.ts';
-export * from './check-text.ts';
 export * from './label-filter.ts';
-export * from './leads.ts';
 export { learningSeconds } from './learning.ts';
-export * from './first-command.ts';
-export * from './gap-reasons.ts';
+export {
+  type CommandInput,
+  type EditInstructions,
+  helmUpgrade,
+  type Installation,
+  installations,
+  shellLine,
+} from './command-steps.ts';
+export * from './local-times.ts';
+export * from './presence.ts';
 export * from './printed-commands.ts';
 export * from './headers.ts';
 export { isOwnMetric, mainMetrics } from './main-metrics.ts';
-export { describeTelemetryOnly, headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.ts';
-export * from './incident-groups.ts';
-export * from './incident-id.ts';
-export * from './incident-rows.ts';
-export * from './logged-incidents.ts';
-export * from './mutes.ts';
 export * from './names.ts';
-export * from './owners.ts';
-export * from './policy-edits.ts';
 export * from './problems.ts';
 export * from './quantities.ts';
-export * from './quiet-reasons.ts';
-export * from './released-texts.ts';
 export * from './replicas.ts';
-export * from './service-parts.ts';
-export * from './summary-text.ts';
 export * from './tcp-reasons.ts';
 export * from './time-span.ts';
-export * from './units.ts';
 export * from './versions.ts';
 export * from './places.ts';
 export * from './zones.ts';
@@ -51,4 +38,3 @@ export { csvCell, csvMediaType } from './csv.ts';
 export * from './label-tag.ts';
 export * from './metric-combination.ts';
 export * from './series-text.ts';
-export * from './gap-steps.ts';

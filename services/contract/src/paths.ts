@@ -6,8 +6,6 @@ export const paths = {
   record: (id: string) => `/v1/nodes/${id}/record`,
   /** One record of a node, decoded. */
   decodedRecord: (id: string, kind: string) => `/v1/nodes/${id}/records/${kind}`,
-  /** What is wrong. */
-  findings: '/v1/findings',
   /** The past of the main metrics of one node. */
   nodeHistory: (id: string) => `/v1/nodes/${id}/history`,
   /** POST. */
@@ -18,24 +16,8 @@ export const paths = {
   history: '/v1/history',
   /** What happened to the nodes in the last week. */
   events: '/v1/events',
-  notificationTest: '/v1/notifications/test',
-  /** The rules of one node, and what they match. */
-  rules: '/v1/rules',
-  /** GET lists them, POST adds one. */
-  silences: '/v1/silences',
-  /** POST. */
-  cancelSilence: (id: string) => `/v1/silences/${id}/cancel`,
-  /** Loss and round trip between the nodes. */
-  network: '/v1/network',
   /** GET returns the signed seeds, POST spreads new ones. */
   seeds: '/v1/seeds',
-  /** GET returns the signed address of the web UI, POST spreads a new address. */
-  page: '/v1/page',
-  /** GET returns the policy in force, POST spreads a signed one. */
-  policy: '/v1/policy',
-  /** Gateway only. POST passes one edit to the policy editor, if the gateway has one. */
-  policyEdits: '/v1/policy/edits',
-  checks: '/v1/checks',
   peers: '/v1/peers',
   revocations: '/v1/revocations',
   /** WebSocket. `?resume=<session>:<sequence>` continues after a disconnect. */

@@ -2,7 +2,7 @@
  * Tells replicas from machines in the answers of the API, and counts both. A replica is one of several equal pods or
  * processes. PROTOCOL 4.29 defines the labels.
  */
-import { listOf } from './finding-text.ts';
+import { listOf } from '@starling/runtime/basics';
 import { formatCount } from './quantities.ts';
 
 export interface Labelled {

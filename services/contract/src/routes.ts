@@ -1,13 +1,10 @@
 /** The routes of a node. The node serves them, the gateway forwards them, and the OpenAPI document describes them. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { ApiRoute } from './api-route.ts';
+import type { RouteHandler, ApiRoutes } from './api-route.ts';
 import * as featureRoutes from './feature-routes.ts';
 import { paths } from './paths.ts';
-import type { Person } from './person.ts';
 import { queries } from './queries.ts';
 import * as schemas from './schemas.ts';
-
-export type { ApiRoute };
 
 const nodeParameter = { id: { type: 'string', description: 'Id or name of the node' } } as const;
 
@@ -18,12 +15,6 @@ export const apiRoutes = {
     path: paths.self,
     summary: 'This node, and a summary of its view',
     response: schemas.selfResponse,
-  },
-  listFindings: {
-    method: 'GET',
-    path: paths.findings,
-    summary: 'What is wrong, where and since when',
-    response: schemas.findingsResponse,
   },
   listNodes: {
     method: 'GET',
@@ -72,59 +63,8 @@ export const apiRoutes = {
         description: 'Also take a node that runs. It is forgotten when it falls silent, unless it has restarted since',
       },
     },
+    savedFiles: ['nodes.json'],
     response: schemas.forgetResponse,
-  },
-  testNotifications: {
-    method: 'POST',
-    path: paths.notificationTest,
-    summary: 'Send a sample message to the notification addresses of this node',
-    query: {
-      severity: { type: 'string', enum: ['warning', 'critical'], description: 'Of the message; by default warning' },
-    },
-    response: schemas.notificationTestResponse,
-  },
-  listRules: {
-    method: 'GET',
-    path: paths.rules,
-    summary: 'The rules of a node, and what each of them matches now',
-    query: { node: { type: 'string', description: 'Id or name of the node; by default the one that answers' } },
-    response: schemas.rulesResponse,
-  },
-  listSilences: {
-    method: 'GET',
-    path: paths.silences,
-    summary: 'The silences that are in force or will begin',
-    response: schemas.silencesResponse,
-  },
-  addSilence: {
-    method: 'POST',
-    path: paths.silences,
-    summary: 'Mute the notifications about the findings that match all of `node`, `label` and `rule` that are given',
-    query: {
-      node: { type: 'string', description: 'Id or name of a node' },
-      label: {
-        type: 'string',
-        description:
-          'A label of nodes, as `key=value`. Or a Kubernetes namespace and labels of namespaces or workloads, as in `namespace=shop,labels.team=pay`',
-      },
-      rule: { type: 'string', description: 'Cause or id of findings, such as `filesystem-full` or `missing`' },
-      for: { type: 'string', description: 'Required: how long it lasts, such as `30m`; at most `7d`' },
-      start: {
-        type: 'string',
-        description: 'When it begins: a delay such as `2h`, or a time with its offset. By default now',
-      },
-      reason: { type: 'string', description: 'Why, in at most 256 bytes' },
-    },
-    required: ['for'],
-    example: { node: 'db-1', for: '2h', reason: 'disk replacement' },
-    response: schemas.silencesResponse,
-  },
-  cancelSilence: {
-    method: 'POST',
-    path: paths.cancelSilence(':id'),
-    summary: 'End a silence now',
-    params: { id: { type: 'string', description: 'Id of the silence' } },
-    response: schemas.silencesResponse,
   },
   listRevocations: {
     method: 'GET',
@@ -138,13 +78,8 @@ export const apiRoutes = {
     summary: 'Spread revocations that an operator key has signed',
     query: { entry: { type: 'string', description: 'One signed entry, base64url (docs/PROTOCOL.md 5.14)' } },
     required: ['entry'],
+    savedFiles: ['revocations.json'],
     response: schemas.revocationsResponse,
-  },
-  getNetwork: {
-    method: 'GET',
-    path: paths.network,
-    summary: 'Loss and round trip by node and by pair of zones, and the bad links',
-    response: schemas.networkResponse,
   },
   getNodeHistory: {
     method: 'GET',
@@ -169,39 +104,8 @@ export const apiRoutes = {
     response: schemas.eventsResponse,
   },
   ...featureRoutes,
-} as const satisfies Readonly<Record<string, ApiRoute>>;
+} as const satisfies ApiRoutes;
 
 type Routes = typeof apiRoutes;
-/** The names of the parameters in the path or the query of a route. */
-export type RouteNames<Id extends keyof Routes, Part extends 'params' | 'query'> =
-  Routes[Id] extends Record<Part, infer Parameters> ? keyof Parameters : never;
 export type Answers = { [Id in keyof Routes]: FromSchema<Routes[Id]['response']> };
-
-/** The holder of the certificate with which a request was sent. */
-export interface ApiClient {
-  /** The path of the certificate's URI, such as `gateway/web-1`. */
-  readonly name: string;
-  /** The id of the certificate's key, as a revocation names it. */
-  readonly key: string;
-}
-
-/** One function for each route. It throws a `ProblemError` to reject the request. */
-export type RouteHandlers = {
-  readonly [Id in keyof Routes]: (request: {
-    readonly params: Readonly<Record<RouteNames<Id, 'params'>, string>>;
-    readonly query: Readonly<Partial<Record<RouteNames<Id, 'query'>, string>>>;
-    /** Present for a POST request over TLS. */
-    readonly client?: ApiClient | undefined;
-    /** The key of the client's quota. Present for a request that asks other machines. */
-    readonly reader?: string | undefined;
-    /** See `earlyAnswerHeader`. */
-    readonly wantsEarlyAnswer?: boolean | undefined;
-    /** Present for a POST request that names its sender. */
-    readonly person?: Person | undefined;
-    /**
-     * Eight hexadecimal digits that are the same for each repetition of a POST request with an idempotency key, on every node.
-     * A handler that creates an item stores this id, and so recognizes a repetition after a restart or a failover.
-     */
-    readonly writeId?: string | undefined;
-  }) => Answers[Id] | Promise<Answers[Id]>;
-};
+export type RouteHandlers = { readonly [Id in keyof Routes]: RouteHandler<Routes[Id], Answers[Id]> };

@@ -3,16 +3,12 @@
  * The OpenAPI document, the validation and the types in types.ts are all derived from these schemas. Each name listed here
  * becomes the name of a type in generated clients.
  */
-export { finding } from './schemas/finding.ts';
 export * from './schemas/gateway.ts';
 export * from './schemas/history.ts';
-export * from './schemas/incident.ts';
-export * from './schemas/mesh.ts';
 export {
   agreement,
   asOf,
   counts,
-  findingsResponse,
   forgetResponse,
   metricResponse,
   nodeResponse,
@@ -20,12 +16,9 @@ export {
   selfResponse,
 } from './schemas/network.ts';
 export { absence, certificate, condition, metricInfo, node, nodeDetail } from './schemas/node.ts';
-export * from './schemas/notifications.ts';
 export * from './schemas/peers.ts';
 export * from './schemas/problem.ts';
 export * from './schemas/records.ts';
-export * from './schemas/rules.ts';
 export * from './schemas/session.ts';
-export * from './schemas/silences.ts';
 export * from './schemas/revocations.ts';
 export * from './schemas/stream.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { formatLocalPeriod } from './summary-text.ts';
+import { formatLocalPeriod } from './local-times.ts';
 import { readSpan } from './time-span.ts';
 
 beforeAll(() => void vi.stubEnv('TZ', 'Europe/Berlin'));

@@ -1,6 +1,5 @@
 /** Which versions of Starling the nodes run, so that an operator sees which nodes still need an upgrade. */
-import { printable, groupBy } from '@starling/runtime/basics';
-import { compareNumerically, listOf } from './finding-text.ts';
+import { compareNumerically, groupBy, listOf, printable } from '@starling/runtime/basics';
 import { type Labelled, nounOfMembers } from './replicas.ts';
 import type { NodeSummary } from './types.ts';
 

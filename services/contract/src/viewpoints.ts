@@ -1,6 +1,6 @@
 /** Sentences about the nodes whose view is shown, for the page and the terminal. */
 import { printable } from '@starling/runtime/basics';
-import { stateWords } from './finding-text.ts';
+import { stateWords } from './presence.ts';
 import { formatCount } from './quantities.ts';
 import type { Disagreement, Fallback } from './types.ts';
 

@@ -11,6 +11,7 @@ import {
   sessionSecretHeader,
   type SignInTicket,
 } from '@starling/contract';
+import { monitorPaths } from '@starling/monitor/api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { PersonReader } from './people.ts';
 import type { SignOuts } from './sign-outs.ts';
@@ -38,9 +39,9 @@ export interface Access {
 /** The signature of the operator authorizes a request to these paths. */
 const signedPaths: ReadonlySet<string | undefined> = new Set([
   paths.revocations,
-  paths.policy,
+  monitorPaths.policy,
   paths.seeds,
-  paths.page,
+  monitorPaths.page,
 ]);
 
 const unstoredSignOutWarning =

@@ -1,15 +1,9 @@
 /** Protects the network from web pages of other sites, and the page from injected content. */
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
-import {
-  type ApiRoute,
-  ProblemError,
-  apiRoutes,
-  hostName,
-  pageOriginHeader,
-  paths,
-  streamKeyHeader,
-} from '@starling/contract';
+import { type ApiRoute, ProblemError, hostName, pageOriginHeader, paths, streamKeyHeader } from '@starling/contract';
+import { monitorRoutes } from '@starling/monitor/api';
+import { monitorPaths } from '@starling/monitor/api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isSameSecret, sign } from './token.ts';
 
@@ -49,8 +43,8 @@ export const securityHeaders = (html: string): Readonly<Record<string, string>> 
 const writingPaths: ReadonlySet<string | undefined> = new Set([
   paths.session,
   paths.signInTickets,
-  paths.policyEdits,
-  ...Object.values<ApiRoute>(apiRoutes).flatMap(({ method, path }) => (method === 'POST' ? path : [])),
+  monitorPaths.policyEdits,
+  ...Object.values<ApiRoute>(monitorRoutes).flatMap(({ method, path }) => (method === 'POST' ? path : [])),
 ]);
 
 /**

@@ -1,4 +1,5 @@
-import { differenceTexts, disagreementText, type NodeSummary, schemas } from '@starling/contract';
+import { differenceTexts, disagreementText, type NodeSummary } from '@starling/contract';
+import { monitorSchemas } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { exampleOf } from '../../../test/support/schema-example.ts';
 import { Comparison, disagreementOf } from './comparison.ts';
@@ -52,9 +53,9 @@ const idOf = (name: string): string => name.repeat(64);
 /** Returns a target whose view has the nodes a and b, of which only the target's own node is alive. */
 function sideOf(ownName: string): Target {
   const view = {
-    ...(exampleOf(schemas.nodesResponse) as object),
+    ...(exampleOf(monitorSchemas.nodesResponse) as object),
     nodes: ['a', 'b'].map((name) => ({
-      ...(exampleOf(schemas.nodesResponse.properties.nodes.items) as object),
+      ...(exampleOf(monitorSchemas.nodesResponse.properties.nodes.items) as object),
       id: idOf(name),
       name,
       state: name === ownName ? 'alive' : 'failed',

@@ -2,15 +2,8 @@
  * Compares the view that is shown by default with the views of other targets. The nodes compare their views too, but in
  * a partition each side agrees within itself: only the gateway may reach both.
  */
-import {
-  compareNames,
-  compileValidator,
-  type Disagreement,
-  type NodeSummary,
-  type NodesResponse,
-  paths,
-  schemas,
-} from '@starling/contract';
+import { compareNames, compileValidator, type NodeSummary, paths } from '@starling/contract';
+import { type MonitorDisagreement, type MonitorNodesResponse, monitorSchemas } from '@starling/monitor/api';
 import { gatewayLimits } from './gateway-limits.ts';
 import { sampleOf } from './sample-of.ts';
 import { sidesOf } from './sides.ts';
@@ -24,7 +17,7 @@ export interface ComparisonOptions {
   readonly isWatched: () => boolean;
   /** Uniform in [0, 1). */
   readonly random: () => number;
-  readonly onChanged: (disagreement: Disagreement | null) => void;
+  readonly onChanged: (disagreement: MonitorDisagreement | null) => void;
 }
 
 type ComparedNode = Pick<NodeSummary, 'id' | 'name' | 'state' | 'stateSinceSeconds'>;
@@ -32,17 +25,17 @@ type ComparedNode = Pick<NodeSummary, 'id' | 'name' | 'state' | 'stateSinceSecon
 /** The most sides of a partition whose findings are passed on. */
 const maxSides = 4;
 
-const isNodesResponse = compileValidator(schemas.nodesResponse);
+const isNodesResponse = compileValidator(monitorSchemas.nodesResponse);
 
 export class Comparison {
   readonly #options: ComparisonOptions;
-  #disagreement: Disagreement | null = null;
+  #disagreement: MonitorDisagreement | null = null;
   /** The targets whose nodes were compared last. */
   #own: Target | null = null;
   #other: Target | null = null;
   /** When the nodes may be compared again, on the clock of `performance.now()`. */
   #dueMs = 0;
-  #requested: Promise<Disagreement | null> | null = null;
+  #requested: Promise<MonitorDisagreement | null> | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -51,12 +44,12 @@ export class Comparison {
     this.#schedule();
   }
 
-  get disagreement(): Disagreement | null {
+  get disagreement(): MonitorDisagreement | null {
     return this.#disagreement;
   }
 
   /** Compares the views now, for a client without a stream. Requests that overlap share one comparison. */
-  request(): Promise<Disagreement | null> {
+  request(): Promise<MonitorDisagreement | null> {
     return (this.#requested ??= this.#compareOnce().finally(() => (this.#requested = null)));
   }
 
@@ -99,7 +92,7 @@ export class Comparison {
     this.#report(other, disagreement);
   }
 
-  async #compareOnce(): Promise<Disagreement | null> {
+  async #compareOnce(): Promise<MonitorDisagreement | null> {
     const { targets, shown, random } = this.#options;
     const own = shown();
     const others = targets.all.filter((target) => target !== own);
@@ -109,7 +102,7 @@ export class Comparison {
     return differing.length === 0 ? null : (await compareViews([own, ...differing])).disagreement;
   }
 
-  #report(other: Target | null, disagreement: Disagreement | null): void {
+  #report(other: Target | null, disagreement: MonitorDisagreement | null): void {
     const hasChanged = disagreement !== null || this.#disagreement !== null;
     this.#other = other;
     this.#disagreement = disagreement;
@@ -131,7 +124,7 @@ function targetsWithNewDigest(
 /** Compares the view of the first target with the other views. `nodeCount` is null if there are no two views to compare. */
 async function compareViews(
   targets: readonly Target[],
-): Promise<{ readonly disagreement: Disagreement | null; readonly nodeCount: number | null }> {
+): Promise<{ readonly disagreement: MonitorDisagreement | null; readonly nodeCount: number | null }> {
   const [own, ...answers] = await Promise.all(targets.slice(0, maxSides).map(viewOf));
   const others = answers.filter((view) => view !== null);
   if (!own || others.length === 0) return { disagreement: null, nodeCount: null };
@@ -146,9 +139,9 @@ async function digestOf(target: Target): Promise<string | null> {
   return self.asOf.cutOffSince === undefined ? self.node.view : `cut off ${self.asOf.node}`;
 }
 
-async function viewOf(target: Target): Promise<(NodesResponse & { readonly name: string }) | null> {
+async function viewOf(target: Target): Promise<(MonitorNodesResponse & { readonly name: string }) | null> {
   const answer = await target.read(paths.nodes);
-  return isNodesResponse(answer) ? { ...(answer as NodesResponse), name: target.name } : null;
+  return isNodesResponse(answer) ? { ...(answer as MonitorNodesResponse), name: target.name } : null;
 }
 
 interface ComparedView {
@@ -159,14 +152,14 @@ interface ComparedView {
 }
 
 /** The nodes that one of them sees and the other does not; null if there are none, or only for a moment. */
-export function disagreementOf(own: ComparedView, other: ComparedView): Disagreement | null {
+export function disagreementOf(own: ComparedView, other: ComparedView): MonitorDisagreement | null {
   const theirs = new Map(other.nodes.map((node) => [node.id, node]));
   const known = new Set(own.nodes.map(({ id }) => id));
   const pairs = [
     ...own.nodes.map((node) => [node, theirs.get(node.id)] as const),
     ...other.nodes.filter(({ id }) => !known.has(id)).map((node) => [undefined, node] as const),
   ];
-  const groups = new Map<string, Disagreement['differences'][number]>();
+  const groups = new Map<string, MonitorDisagreement['differences'][number]>();
   let [total, longestSeconds] = [0, 0];
   for (const [ours, their] of pairs) {
     if (isPresent(ours) === isPresent(their)) continue;
@@ -186,7 +179,7 @@ export function disagreementOf(own: ComparedView, other: ComparedView): Disagree
     names: group.names
       .map((name) => ({ name }))
       .sort(compareNames)
-      .slice(0, schemas.disagreement.properties.differences.items.properties.names.maxItems)
+      .slice(0, monitorSchemas.disagreement.properties.differences.items.properties.names.maxItems)
       .map(({ name }) => name),
   }));
   const since = new Date(Date.parse(own.asOf.time) - longestSeconds * 1_000).toISOString();

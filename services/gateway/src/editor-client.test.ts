@@ -3,7 +3,7 @@ import { mkdtempSync, openSync, rmSync } from 'node:fs';
 import { createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EditorRequest } from '@starling/contract';
+import type { EditorRequest } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { askEditor, hasEditor } from './editor-client.ts';
 

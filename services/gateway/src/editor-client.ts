@@ -6,7 +6,7 @@ import { closeSync, constants, existsSync, openSync, writeSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import type { EditorRequest, EditorResponse } from '@starling/contract';
+import type { EditorRequest, EditorResponse } from '@starling/monitor/api';
 import { gatewayLimits } from './gateway-limits.ts';
 
 const retryMs = 100;

@@ -2,8 +2,9 @@
  * Passes an edit of the web UI to the policy editor, a separate process behind a Unix socket. The gateway holds no operator
  * key, so it can get only the few kinds of edits that the editor signs.
  */
-import { paths, type PolicyResponse, ProblemError } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
 import { identityOf, RememberedResults } from '@starling/http';
+import { monitorPaths, type PolicyResponse } from '@starling/monitor/api';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { askEditor, hasEditor } from './editor-client.ts';
 import { ask, idempotencyHeaderOf, passOn, querystring } from './proxy.ts';
@@ -36,28 +37,32 @@ export function addPolicyEdits(
     previous = done.catch(() => undefined);
     return done;
   };
-  app.post<{ Querystring: { readonly edit?: string } }>(paths.policyEdits, { schema }, async (request, reply) => {
-    if (!hasEditor(socketPath))
-      throw new ProblemError(
-        'policy-rejected',
-        'This gateway has no policy editor. Use "starling mute", "starling check" or "starling rules set".',
-      );
-    const target = targetOf(request);
-    const { edit = '{}' } = request.query;
-    const identity = identityOf(request.headers, paths.policyEdits, { edit });
-    // The turn ends with the node's answer, so a client that reads slowly delays no other edit.
-    const answer = await inTurn(async () => {
-      const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
-      if (query === null) return ask(target, paths.policy, 'GET');
-      return ask(target, `${paths.policy}?${query.toString()}`, 'POST', idempotencyHeaderOf(request));
-    });
-    return passOn(answer, reply);
-  });
+  app.post<{ Querystring: { readonly edit?: string } }>(
+    monitorPaths.policyEdits,
+    { schema },
+    async (request, reply) => {
+      if (!hasEditor(socketPath))
+        throw new ProblemError(
+          'policy-rejected',
+          'This gateway has no policy editor. Use "starling mute", "starling check" or "starling rules set".',
+        );
+      const target = targetOf(request);
+      const { edit = '{}' } = request.query;
+      const identity = identityOf(request.headers, monitorPaths.policyEdits, { edit });
+      // The turn ends with the node's answer, so a client that reads slowly delays no other edit.
+      const answer = await inTurn(async () => {
+        const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
+        if (query === null) return ask(target, monitorPaths.policy, 'GET');
+        return ask(target, `${monitorPaths.policy}?${query.toString()}`, 'POST', idempotencyHeaderOf(request));
+      });
+      return passOn(answer, reply);
+    },
+  );
 }
 
 /** Returns the query that applies the edited policy, or null if the edit changes nothing. @throws ProblemError */
 async function signEdit(socketPath: string, target: Target, edit: string): Promise<URLSearchParams | null> {
-  const policy = (await target.read(paths.policy)) as Partial<PolicyResponse> | null;
+  const policy = (await target.read(monitorPaths.policy)) as Partial<PolicyResponse> | null;
   if (policy?.source === undefined)
     throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
   const { source, entry = null, received = null } = policy;

@@ -1,7 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import {
   type ApiRoute,
-  apiRoutes,
   csvMediaType,
   earlyAnswerHeader,
   formatPerson,
@@ -13,6 +12,7 @@ import {
   problemMediaType,
 } from '@starling/contract';
 import { idempotencyKeyOf, readerHeader, readerKeyOf } from '@starling/http';
+import { monitorRoutes } from '@starling/monitor/api';
 import { wasNeverSent } from '@starling/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.ts';
@@ -65,11 +65,11 @@ export function addProxy(
     });
   };
   app.get(paths.openapi, { schema: withTarget() }, (request, reply) => forward(request, paths.openapi, reply));
-  for (const route of Object.values<ApiRoute>(apiRoutes))
+  for (const route of Object.values<ApiRoute>(monitorRoutes))
     app.route<{ Params: Readonly<Record<string, string>> }>({
       method: route.method,
       // A proxy that removes a path prefix may also decode the slashes in the id of a metric.
-      url: route === apiRoutes.getMetric ? paths.metric('*') : route.path,
+      url: route === monitorRoutes.getMetric ? paths.metric('*') : route.path,
       schema: withTarget(route.query),
       handler: (request, reply) => {
         const { params } = request;

@@ -1,6 +1,7 @@
 import { createHook } from 'node:async_hooks';
 import { brotliCompressSync } from 'node:zlib';
 import { paths } from '@starling/contract';
+import { monitorPaths } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
@@ -13,8 +14,8 @@ async function post(path: string, body: string, type = 'application/json') {
 }
 
 it('the fields of a JSON body reach the node as query parameters', async () => {
-  expect(await post(`${paths.silences}?for=1h`, '{"for":"1h","reason":"Größe & mehr"}')).toMatchObject({
-    path: `${paths.silences}?for=1h&reason=Gr%C3%B6%C3%9Fe+%26+mehr`,
+  expect(await post(`${monitorPaths.silences}?for=1h`, '{"for":"1h","reason":"Größe & mehr"}')).toMatchObject({
+    path: `${monitorPaths.silences}?for=1h&reason=Gr%C3%B6%C3%9Fe+%26+mehr`,
   });
 });
 
@@ -25,9 +26,9 @@ it.each([
   ['["x"]', /must be a JSON object/],
   ['{"reason":"x"}', /Content-Type: application\/json/, 'text/plain'],
 ])('the body %s is rejected, and does not reach the node', async (body, detail, type?: string) => {
-  const answer = await post(`${paths.silences}?for=1h`, body, type);
+  const answer = await post(`${monitorPaths.silences}?for=1h`, body, type);
   expect(answer).toMatchObject({ status: 400, detail: expect.stringMatching(detail) });
-  expect(rig.node.requestedPaths.filter((path) => path.startsWith(paths.silences))).toEqual([]);
+  expect(rig.node.requestedPaths.filter((path) => path.startsWith(monitorPaths.silences))).toEqual([]);
 });
 
 it('a compressed body is rejected without being inflated, because a few bytes can inflate to gigabytes', async () => {

@@ -1,5 +1,7 @@
 /** What each side of a partition knows that another side may lack. */
-import { type Disagreement, type Finding, isLossOfAllSenders, type NodeStatus, schemas } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { type MonitorDisagreement, monitorSchemas } from '@starling/monitor/api';
+import { type Finding, isLossOfAllSenders } from '@starling/monitor/api';
 
 export interface SideView {
   /** The name of the target. */
@@ -13,8 +15,8 @@ export interface SideView {
  * Returns, for each view, the nodes that do not report in all views but do in this view, and the findings about such nodes.
  * The findings also say if a side has no sender of notifications.
  */
-export function sidesOf(views: readonly SideView[]): NonNullable<Disagreement['sides']> {
-  const { maxItems } = schemas.disagreement.properties.sides.items.properties.findings;
+export function sidesOf(views: readonly SideView[]): NonNullable<MonitorDisagreement['sides']> {
+  const { maxItems } = monitorSchemas.disagreement.properties.sides.items.properties.findings;
   const alive = views.map(({ nodes }) => new Set(nodes.flatMap(({ id, state }) => (state === 'alive' ? id : []))));
   const isAliveEverywhere = (id: string): boolean => alive.every((ids) => ids.has(id));
   const isOfSide = ({ subject: { nodes } }: Finding): boolean => nodes.length > 0 && !nodes.some(isAliveEverywhere);

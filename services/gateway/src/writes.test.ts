@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { apiRoutes, paths } from '@starling/contract';
+import { monitorPaths, monitorRoutes } from '@starling/monitor/api';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each([422, 507])('the key of a write reaches the node, and the status %i reaches the client', async (status) => {
   rig.node.status = status;
-  const answer = await rig.request(`${apiRoutes.addMark.path}?text=a&target=here`, options);
+  const answer = await rig.request(`${monitorRoutes.addMark.path}?text=a&target=here`, options);
   expect([answer.status, rig.node.idempotencyKeys]).toEqual([status, ['"key"']]);
   expect(answer.text).toContain('words of the node');
 });
@@ -26,10 +26,10 @@ it('a repeated edit of the policy is signed once, and the node gets the same req
   await new Promise<void>((resolve) => editor.listen(editorSocket, resolve));
   onTestFinished(() => void editor.close());
   rig.node.fields = { source: 'signed', received: 'before' };
-  await rig.request(`${paths.policyEdits}?edit=a`, options);
+  await rig.request(`${monitorPaths.policyEdits}?edit=a`, options);
   rig.node.fields = { source: 'signed', received: 'after' };
-  await rig.request(`${paths.policyEdits}?edit=a`, options);
-  const applied = `${paths.policy}?entry=e1&replaces=before`;
+  await rig.request(`${monitorPaths.policyEdits}?edit=a`, options);
+  const applied = `${monitorPaths.policy}?entry=e1&replaces=before`;
   expect(rig.node.requestedPaths.filter((path) => path.includes('entry='))).toEqual([applied, applied]);
   expect(rig.node.idempotencyKeys).toEqual(['"key"', '"key"']);
 });

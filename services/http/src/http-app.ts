@@ -153,24 +153,29 @@ export interface StreamRoute {
   readonly accept: (socket: WebSocket, resume: string | null, request: FastifyRequest) => void;
 }
 
-/** Adds the WebSocket stream of the contract. The connection of a stream cannot be evicted. */
-export function addStreamRoute(
-  { app, connections }: HttpApp,
-  { query, validate, makeRoom, accept }: StreamRoute,
-): void {
+/** Returns the schema of the stream's route. */
+export function streamSchemaOf(query?: StreamRoute['query']): object {
   const resume = {
     type: 'string',
     pattern: '^[0-9a-f]{16}:[0-9]{1,15}$',
     description: '<session>:<sequence> of the last message received before a disconnect',
   };
+  return {
+    operationId: 'openStream',
+    summary: 'Changes as they happen, over a WebSocket',
+    querystring: { type: 'object', properties: { resume, ...query } },
+  };
+}
+
+/** Adds the WebSocket stream of the contract. The connection of a stream cannot be evicted. */
+export function addStreamRoute(
+  { app, connections }: HttpApp,
+  { query, validate, makeRoom, accept }: StreamRoute,
+): void {
   app.route({
     method: 'GET',
     url: paths.stream,
-    schema: {
-      operationId: 'openStream',
-      summary: 'Changes as they happen, over a WebSocket',
-      querystring: { type: 'object', properties: { resume, ...query } },
-    },
+    schema: streamSchemaOf(query),
     preHandler: async (request) => {
       validate?.(request);
       if (!request.ws) throw new ProblemError('upgrade-required', 'Open this path as a WebSocket.');

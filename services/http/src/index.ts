@@ -1,6 +1,14 @@
 export { WebSocketLiveness } from './websocket-liveness.ts';
 export { checkLoopbackHost } from './host-check.ts';
-export { addStreamRoute, createHttpApp, type HttpApp, listen, webSocketCloseCodes } from './http-app.ts';
+export {
+  addStreamRoute,
+  createHttpApp,
+  type HttpApp,
+  type HttpAppOptions,
+  listen,
+  streamSchemaOf,
+  webSocketCloseCodes,
+} from './http-app.ts';
 export { idempotencyKeyOf, identityOf, RememberedResults } from './idempotency.ts';
 export { schemaController } from './lazy-validation.ts';
 export { listenOn } from './limited-server.ts';

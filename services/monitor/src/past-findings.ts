@@ -1,5 +1,6 @@
 /** Reconstructs the findings of a past moment from the incident log. */
-import { type Finding, groupByEach, sortFindings } from '@starling/contract';
+import { groupByEach } from '@starling/contract';
+import { type Finding, sortFindings } from '@starling/monitor/api';
 import { finderViewOf, type NetworkSnapshot, withText } from './core/findings/finder.ts';
 import { mergeLostPlaces } from './members/presence/lost-places.ts';
 import { findingsOf } from './status-findings.ts';

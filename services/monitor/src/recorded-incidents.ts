@@ -1,5 +1,6 @@
 /** Derives incidents from another node's published history, to cover the time in which this node was not running. */
-import { type Finding, incidentIdOf, type NodeStatus, printable } from '@starling/contract';
+import { type NodeStatus, printable } from '@starling/contract';
+import { type Finding, incidentIdOf } from '@starling/monitor/api';
 import { isAbsence } from './core/findings/finding-kinds.ts';
 import { ruleOf } from './core/rules/overflow.ts';
 import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.ts';

@@ -1,14 +1,13 @@
 /** Describes each kind of service by its own source. service-list.ts joins the drafts, and adds the findings. */
+import { minuteMs, printable } from '@starling/contract';
 import {
   type CheckInfo,
   durationText,
   type HostServicesResponse,
   type ListedWorkload,
-  minuteMs,
-  printable,
   type ServiceStatus,
   toneOfHostService,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { type ServiceGraph, serviceNameOf } from './core/causes/service-graph.ts';
 import { parseSubject, subjectId } from './core/causes/subject.ts';
 import { stripMinutes, stripSince, withSpans } from './service-strips.ts';

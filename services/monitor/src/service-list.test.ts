@@ -1,4 +1,4 @@
-import { type HostServicesResponse, inState } from '@starling/contract';
+import { type HostServicesResponse, inState } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf, graphOf } from './core/causes/service-graph.fixture.ts';
 import { listServices, type ServiceSources } from './service-list.ts';

@@ -2,24 +2,19 @@
  * Computes the one list of everything that runs: sites, checks, containers, units, workloads and jobs. The web UI and
  * `starling status NAME` only present this list.
  */
+import { compareNames, containsName, groupBy, minuteMs, type NodeStatus, printable } from '@starling/contract';
 import {
   allWorkloadsOf,
   type ChecksResponse,
-  compareNames,
-  containsName,
   describePredicate,
   type Finding,
   type GraphResponse,
-  groupBy,
   type HostServicesResponse,
   isCheckOf,
-  minuteMs,
-  type NodeStatus,
-  printable,
   type ServicesResponse,
   type ServiceStatus,
   type WorkloadsResponse,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { ServiceGraph } from './core/causes/service-graph.ts';
 import { parseSubject, subjectId } from './core/causes/subject.ts';
 import { kindOf } from './core/findings/finding-kinds.ts';

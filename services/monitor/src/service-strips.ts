@@ -1,5 +1,6 @@
 /** The strip of a service has one digit for each of the last 30 minutes: 0 unknown, 1 well, 2 not well, 3 both. */
-import { minuteMs, type SiteSpan } from '@starling/contract';
+import { minuteMs } from '@starling/contract';
+import type { SiteSpan } from '@starling/monitor/api';
 import { endOf, type LoggedIncident } from './core/incidents/incident.ts';
 
 export const stripMinutes = 30;

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { groupByCause, headlineOf, type NodeSummary, titleOf, traitsOf } from '@starling/contract';
+import type { NodeSummary } from '@starling/contract';
+import { groupByCause, headlineOf, titleOf, traitsOf } from '@starling/monitor/api';
 import { findingsOf } from './status-findings.ts';
 
 const now = '2026-12-18T15:00:00.000Z';

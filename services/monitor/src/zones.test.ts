@@ -1,5 +1,6 @@
-import { type NodeStatus, traitsOf, zoneOf } from '@starling/contract';
+import { type NodeStatus, zoneOf } from '@starling/contract';
 import { encodeDescriptor, readZone } from '@starling/gossip/format';
+import { traitsOf } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { senderViewOf } from './alerting/notifications/sender-view.ts';
 

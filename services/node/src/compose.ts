@@ -158,13 +158,13 @@ async function startServices(
   // The features of telemetry and of the plug-in.
   const { registry } = endpoint.metrics;
   runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, stack);
-  const { findings, checks } = runningMode;
+  const { findingExporter, checks } = runningMode;
 
   const api = await openApi(base, { member, view, certificates, handlers: features.handlers, unsaved }, runningMode);
   stack.defer(() => api.close());
   endpoint.serve({
     view,
-    findings,
+    findingExporter,
     certificates,
     member,
     api,

@@ -20,8 +20,7 @@ export function telemetryMode(list: FeatureList): NodeMode {
       stack.defer(() => features.stop());
       const resources = featureResources(base, dependencies, telemetryKinds);
       await features.start(list, base, { ...resources, view: dependencies.view, evaluator: null });
-      const none = [] as const;
-      return { findings: { recent: () => none, lastKnown: () => none } };
+      return {};
     },
   };
 }

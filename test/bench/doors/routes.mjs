@@ -1,5 +1,7 @@
 /** The routes as doors: the route table of the API, the gateway's own paths, and the paths that the metrics ports list. */
-import { apiRoutes, paths } from '@starling/contract';
+import { paths } from '@starling/contract';
+import { monitorRoutes } from '@starling/monitor/api';
+import { monitorPaths } from '@starling/monitor/api';
 import { pathsToRead } from '../scale/reads.mjs';
 
 /** These routes take an entry that the operator has signed, so the named command opens them. */
@@ -28,12 +30,13 @@ const writes = {
 };
 
 /** The gateway's own paths that take no GET request. The gateway has neither a token nor a policy editor. */
-const gatewayWrites = { [paths.policyEdits]: 409, [paths.signInTickets]: 400 };
+const gatewayWrites = { [monitorPaths.policyEdits]: 409, [paths.signInTickets]: 400 };
 
 /** Returns the POST routes for which the benchmark has no request. */
 export function untimedRoutes() {
-  return Object.keys(apiRoutes).filter(
-    (operation) => apiRoutes[operation].method === 'POST' && !(operation in writes || operation in commandsOfRoutes),
+  return Object.keys(monitorRoutes).filter(
+    (operation) =>
+      monitorRoutes[operation].method === 'POST' && !(operation in writes || operation in commandsOfRoutes),
   );
 }
 
@@ -41,16 +44,18 @@ export function untimedRoutes() {
 export async function routeDoors(site) {
   const { node, gateway, cause, settings } = site;
   const reads = (await pathsToRead(node, cause)).filter((path) => path.startsWith('/v1/') && path !== paths.stream);
-  const ownPaths = Object.values(paths).filter(
+  const ownPaths = Object.values({ ...paths, ...monitorPaths }).filter(
     (path) =>
-      typeof path === 'string' && path !== paths.stream && !Object.values(apiRoutes).some((one) => one.path === path),
+      typeof path === 'string' &&
+      path !== paths.stream &&
+      !Object.values(monitorRoutes).some((one) => one.path === path),
   );
   const answers = {};
   return [
     ...reads.map((path) => ({
       ...requestDoor('GET', gateway.url, path),
       name: `GET ${path.replace(cause.node, 'ID').replace(cause.incident, 'ID')}`,
-      awaitsMachines: path.startsWith(apiRoutes.listSeries.path),
+      awaitsMachines: path.startsWith(monitorRoutes.listSeries.path),
     })),
     { name: `GET ${paths.stream}`, open: async () => void (await node.get(paths.stream)).length },
     ...ownPaths.map((path) =>
@@ -59,10 +64,10 @@ export async function routeDoors(site) {
     ...(await metricsDoors('node', `http://${settings.STARLING_METRICS_LISTEN}`, cause)),
     ...(await metricsDoors('gateway', gateway.metricsUrl, cause)),
     ...Object.entries(writes).map(([operation, requestOf]) => ({
-      name: `POST ${apiRoutes[operation].path}`,
+      name: `POST ${monitorRoutes[operation].path}`,
       open: async () => {
         const { id, query, status } = requestOf({ ...site, answers });
-        const path = `${apiRoutes[operation].path.replace(':id', id)}?${new URLSearchParams(query)}`;
+        const path = `${monitorRoutes[operation].path.replace(':id', id)}?${new URLSearchParams(query)}`;
         answers[operation] = JSON.parse(await send('POST', gateway.url + path, status));
       },
     })),

@@ -1,5 +1,5 @@
 /** The requests whose stalls are measured: every route that can be read, and the queries that the web UI adds. */
-import { apiRoutes } from '@starling/contract';
+import { monitorRoutes } from '@starling/monitor/api';
 
 const metric = 'system.cpu.utilization';
 
@@ -7,7 +7,9 @@ const metric = 'system.cpu.utilization';
 export async function pathsToRead(node, cause) {
   const { checks } = JSON.parse(await node.get('/v1/checks'));
   const ids = { nodes: cause.node, metrics: metric, checks: checks[0].name, incidents: cause.incident };
-  const routes = Object.values(apiRoutes).filter((route) => route.method !== 'POST' && route !== apiRoutes.getSeries);
+  const routes = Object.values(monitorRoutes).filter(
+    (route) => route.method !== 'POST' && route !== monitorRoutes.getSeries,
+  );
   const pathOf = ({ path, required, example }) => {
     const filled = path.replace(':id', encodeURIComponent(ids[path.split('/')[2]])).replace(':kind', 'consumers');
     return required === undefined ? filled : `${filled}?${new URLSearchParams(example)}`;

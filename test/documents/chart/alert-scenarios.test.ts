@@ -2,15 +2,17 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { AsOf, Finding, NodeSummary } from '@starling/contract';
+import type { AsOf, NodeSummary } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.ts';
 import { meshFindings } from '../../../services/monitor/src/members/links/findings.ts';
 import { mergeLostPlaces } from '../../../services/monitor/src/members/presence/lost-places.ts';
 import type { SettledVerdict } from '../../../services/monitor/src/members/links/verdicts.ts';
+import { selectFindings } from '../../../services/monitor/src/prometheus/finding-selection.ts';
+import { seriesOfFindings } from '../../../services/monitor/src/prometheus/finding-series.ts';
 import { findingsOf } from '../../../services/monitor/src/status-findings.ts';
-import { selectFindings } from '../../../services/telemetry/src/prometheus/finding-selection.ts';
 import { machineExposition, networkExposition } from '../../../services/telemetry/src/prometheus/network-exposition.ts';
 import { findingOf } from '../../support/findings.ts';
 import { alertNameOf } from '../../../services/monitor/src/alerting/notifications/alert-name.ts';
@@ -75,7 +77,10 @@ type Scrape = readonly [target: string, text: string];
 
 function network({ nodes, findings }: View): Scrape {
   const nameOf = (id: string): string | undefined => nodes.find((one) => one.id === id)?.name;
-  const pieces = networkExposition({ eachNode: () => nodes, metrics: () => ({}) }, { findings, nameOf });
+  const pieces = networkExposition(
+    { eachNode: () => nodes, metrics: () => ({}) },
+    seriesOfFindings({ findings, nameOf }),
+  );
   return ['network', `up 1\n${[...pieces].join('')}`];
 }
 
@@ -88,7 +93,7 @@ function own({ self, nodes, findings, isCutOff }: View, ...more: string[]): Scra
     `starling_peers ${isCutOff ? 0 : 1}`,
     `starling_members{state="failed"} ${nodes.filter(({ state }) => state === 'failed').length}`,
     ...more,
-    machineExposition({ metrics: () => ({}) }, self, selectFindings(findings, self.id, isAlive)),
+    machineExposition({ metrics: () => ({}) }, self, seriesOfFindings(selectFindings(findings, self.id, isAlive))),
   ];
   return [self.name.replace('host-', ''), lines.join('\n')];
 }

@@ -1,5 +1,5 @@
 /** One or more findings of every kind, as the real finders write them. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { findingsOfKubernetes } from './kubernetes.ts';
 import { findingsOfMembers } from './members.ts';
 import { findingsOfRequests } from './requests.ts';

@@ -1,5 +1,5 @@
 /** The examples about a Kubernetes cluster and its workloads. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.ts';
 import {
   clusterDetailsKind,

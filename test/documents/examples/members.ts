@@ -1,5 +1,5 @@
 /** The examples about machines, their links, and Starling itself. */
-import type { Finding, Silence } from '@starling/contract';
+import type { Finding, Silence } from '@starling/monitor/api';
 import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.ts';
 import {
   MuteAnnouncements,

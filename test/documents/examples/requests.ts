@@ -1,5 +1,5 @@
 /** The examples about the real requests of sites. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import {
   type CountedRequests,
   requestCountsKind,

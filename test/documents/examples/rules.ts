@@ -1,5 +1,5 @@
 /** The examples of the default rules. The real monitor judges made-up readings, and the real finder words the result. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { runFinders } from '../../../services/monitor/src/core/findings/finder.ts';
 import { findingKinds } from '../../../services/monitor/src/core/findings/finding-kinds.ts';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';

@@ -1,5 +1,5 @@
 /** The examples about checks, containers, and the services of hosts. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { subjectId } from '../../../services/monitor/src/core/causes/subject.ts';
 import { withCommonFaults } from '../../../services/monitor/src/core/causes/everywhere.ts';
 import { Graph } from '../../../services/monitor/src/core/causes/graph.ts';

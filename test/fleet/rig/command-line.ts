@@ -1,7 +1,7 @@
 /** Runs the real command line against a node of the fleet. The virtual time stands still meanwhile. */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { apiRoutes, type RouteHandlers } from '@starling/contract';
+import { type MonitorRouteHandlers, monitorRoutes } from '@starling/monitor/api';
 import { vi } from 'vitest';
 import { runInProcess } from '../../support/command-in-process.ts';
 import type { Machine } from './machine.ts';
@@ -12,13 +12,13 @@ export async function runCommand(
 ): Promise<{ code: number | null; output: string }> {
   const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
-    const [route] = Object.entries(apiRoutes).flatMap(([id, { method, path }]) => {
+    const [route] = Object.entries(monitorRoutes).flatMap(([id, { method, path }]) => {
       const match = new RegExp(`^${path.replaceAll(/:(\w+)/g, '(?<$1>[^/]+)')}$`).exec(pathname);
       const params = Object.entries(match?.groups ?? {}).map(([key, value]) => [key, decodeURIComponent(value)]);
       return match === null || method !== request.method ? [] : { id, params: Object.fromEntries(params) as object };
     });
     if (route === undefined) return void response.writeHead(404).end();
-    node.answer(route.id as keyof RouteHandlers, { ...route, query: Object.fromEntries(searchParams) }).then(
+    node.answer(route.id as keyof MonitorRouteHandlers, { ...route, query: Object.fromEntries(searchParams) }).then(
       (json) => response.writeHead(200, { 'content-type': 'application/json' }).end(json),
       (error: unknown) => response.writeHead(500).end(String(error)),
     );

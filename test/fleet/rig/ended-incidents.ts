@@ -1,5 +1,5 @@
 /** Watches the incident log of every node, and notes each ended incident whose title, members or times change. */
-import { type WholeIncident, wholeIncidentsOf } from '@starling/contract';
+import { type WholeIncident, wholeIncidentsOf } from '@starling/monitor/api';
 import { describeIncident } from '@starling/monitor/core/incidents/incident';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import type { Fleet } from './fleet.ts';

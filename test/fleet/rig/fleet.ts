@@ -8,8 +8,9 @@
  *
  * An act changes a machine, a service or the network at once. Time passes only in `run`, `until`, `api` and `apply`.
  */
-import type { Finding, PolicyResponse, RouteHandlers, Person } from '@starling/contract';
+import type { Person } from '@starling/contract';
 import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
+import type { Finding, MonitorRouteHandlers, PolicyResponse } from '@starling/monitor/api';
 import type { ProbeRequest } from '@starling/monitor/platform/probes/probes';
 import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/monitor/policy';
 import { type Random, seededRandom } from '@starling/gossip';
@@ -58,7 +59,7 @@ export interface ApiRequest {
 }
 
 /** Takes the answer out of a handler's union with a promise. `Awaited` exceeds the compiler's limits on large answers. */
-type Answer<Id extends keyof RouteHandlers> = Exclude<ReturnType<RouteHandlers[Id]>, Promise<unknown>>;
+type Answer<Id extends keyof MonitorRouteHandlers> = Exclude<ReturnType<MonitorRouteHandlers[Id]>, Promise<unknown>>;
 
 export class Fleet {
   readonly spec: FleetSpec;
@@ -188,7 +189,7 @@ export class Fleet {
 
   /** Returns the present findings of a node. The call does not end idle mode. */
   findings(from?: string): readonly Finding[] {
-    return this.answering(from).node.api?.findings.recent() ?? [];
+    return this.answering(from).node.api?.findings?.recent() ?? [];
   }
 
   sentences(from?: string): string[] {
@@ -210,16 +211,16 @@ export class Fleet {
   }
 
   /** Calls a route of the HTTP API by its operation id. Like a real request, the call ends idle mode. */
-  api<Id extends keyof RouteHandlers>(id: Id, request: ApiRequest = {}): Promise<Answer<Id>> {
+  api<Id extends keyof MonitorRouteHandlers>(id: Id, request: ApiRequest = {}): Promise<Answer<Id>> {
     return this.complete(this.#request(id, request)) as never;
   }
 
   /** Sends a request like `api`, but lets no time pass. The promise settles during a later `run`. */
-  request<Id extends keyof RouteHandlers>(id: Id, request: ApiRequest = {}): Promise<Answer<Id>> {
+  request<Id extends keyof MonitorRouteHandlers>(id: Id, request: ApiRequest = {}): Promise<Answer<Id>> {
     return this.#request(id, request) as never;
   }
 
-  #request(id: keyof RouteHandlers, request: ApiRequest): Promise<unknown> {
+  #request(id: keyof MonitorRouteHandlers, request: ApiRequest): Promise<unknown> {
     const { params = {}, query = {}, from, isHealthCheck, person, writeId } = request;
     return this.#inNode(from, async ({ node }) => {
       if (isHealthCheck !== true) node.api?.onRead?.();

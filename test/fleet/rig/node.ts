@@ -2,14 +2,15 @@
  * The Starling node of a made-up machine. It starts through the real `startNode`. Only its sockets, its certificates and the
  * signatures of its gossip are made up.
  */
-import { kubernetesClusterLabel, type RouteHandlers } from '@starling/contract';
+import { kubernetesClusterLabel } from '@starling/contract';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import { openFiles } from '@starling/telemetry/machine/files';
 import { decodeCredential, seededRandom } from '@starling/gossip';
 import type { NodeCertificates } from '@starling/network';
 import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';
 import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.ts';
 import type { OwnNode } from '../../../services/telemetry/src/feature/feature.ts';
-import { routeHandlers } from '../../../services/node/src/api/api-server.ts';
+import { routeHandlers } from '../../../services/node/src/api/route-handlers.ts';
 import { jsonPieces } from '../../../services/node/src/api/json-body.ts';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
 import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.ts';
@@ -49,8 +50,8 @@ const uid = 999;
 /** All that a node and its monitor use of the outside world. */
 export type MonitorBase = NodeBase & MonitorResources;
 
-/** Only a full node has `findings.incidents`. */
-type NodeApi = ApiOptions & { readonly findings: IncidentsReader };
+/** A node with telemetry only has no `findings`. */
+type NodeApi = Omit<ApiOptions, 'findings'> & { readonly findings?: IncidentsReader };
 
 export class NodeService extends Service {
   /** The environment variables of the next start. */
@@ -180,9 +181,12 @@ export class NodeService extends Service {
   }
 
   /** Resolves to the JSON with which the node answers a request to a route. */
-  async answer(id: keyof RouteHandlers, request: { readonly params: object; readonly query: object }): Promise<string> {
+  async answer(
+    id: keyof MonitorRouteHandlers,
+    request: { readonly params: object; readonly query: object },
+  ): Promise<string> {
     if (this.api === undefined) throw new Error(`The node of ${this.machine.name} does not run.`);
-    const handler = routeHandlers(this.api)[id] as (request: object) => object | Promise<object>;
+    const handler = routeHandlers(this.api)(id) as (request: object) => object | Promise<object>;
     return [...jsonPieces(await handler(request))].join('');
   }
 

@@ -1,5 +1,5 @@
 /** A test that tells the story of an incident. Every finding that the test waits for must also be in the node's past. */
-import type { Finding, FindingsResponse } from '@starling/contract';
+import type { Finding, FindingsResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findAbsentFromPast } from '../../support/past.ts';
 import { runCommand } from './command-line.ts';

@@ -1,5 +1,5 @@
 /** Compares what the webhook and the pager believe to be open with the status of a node, every few seconds of a run. */
-import { type Finding, groupByIncident, raisesAlert } from '@starling/contract';
+import { type Finding, groupByIncident, raisesAlert } from '@starling/monitor/api';
 import { keyOf } from '../../../services/monitor/src/alerting/notifications/told-counts.ts';
 import type { Fleet } from '../rig/fleet.ts';
 import type { Delivery, WebhookBody } from '../rig/receivers.ts';

@@ -1,12 +1,6 @@
 /** Compares the title, the times and the changes that the messages, the pages and the commands of one node give each incident. */
-import {
-  type Finding,
-  formatSpan,
-  type IncidentReport,
-  rankedChangesOf,
-  timeOf,
-  type WholeIncident,
-} from '@starling/contract';
+import { formatSpan, timeOf } from '@starling/contract';
+import { type Finding, type IncidentReport, rankedChangesOf, type WholeIncident } from '@starling/monitor/api';
 import { attentionOf } from '../../../ui/src/monitor/domain/attention.ts';
 import { viewOfSnapshot } from '../../../ui/src/domain/network-view.ts';
 import { nodeOf, snapshotOf } from '../../../ui/src/domain/sample-network.fixture.ts';

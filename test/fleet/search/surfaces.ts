@@ -1,5 +1,6 @@
 /** Compares the incidents of the status, the API, Prometheus and the webhook, on every node that runs. */
-import { type Finding, raisesAlert, type WholeIncident } from '@starling/contract';
+import { type Finding, raisesAlert, type WholeIncident } from '@starling/monitor/api';
+import { seriesOfFindings } from '../../../services/monitor/src/prometheus/finding-series.ts';
 import { networkExposition } from '../../../services/telemetry/src/prometheus/network-exposition.ts';
 import type { Fleet } from '../rig/fleet.ts';
 
@@ -24,11 +25,12 @@ async function disagreementsOf(fleet: Fleet): Promise<string[]> {
     ),
   );
   for (const { name: from, node } of fleet.machines) {
-    if (node.api === undefined) continue;
-    const { findings: reader, view } = node.api;
-    const exposition = [...networkExposition(view, { findings: reader.recent(), lastKnown: reader.lastKnown() })].join(
-      '',
-    );
+    if (node.api?.findings === undefined) continue;
+    const reader = node.api.findings;
+    const { view } = node.api;
+    const exposition = [
+      ...networkExposition(view, seriesOfFindings({ findings: reader.recent(), lastKnown: reader.lastKnown() })),
+    ].join('');
     const { incidents } = await fleet.api('listWholeIncidents', { from, isHealthCheck: true });
     counts.set(`the status of ${from}`, countIncidents([...reader.recent(), ...reader.lastKnown()]));
     counts.set(`the metrics of ${from}`, exposition.match(/^starling_incident\{.*quiet="false"/gm)?.length ?? 0);

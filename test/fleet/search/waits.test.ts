@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../support/findings.ts';
 import { judge } from './judge.ts';

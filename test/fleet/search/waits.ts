@@ -1,5 +1,5 @@
 /** Measures how long each finding sends no message for a reason that only waits, and compares that with the reason's limit. */
-import { type Finding, quietReasons } from '@starling/contract';
+import { type Finding, quietReasons } from '@starling/monitor/api';
 
 /** A starved node stalls for up to 20 s, and records take some seconds to arrive. */
 export const waitToleranceMs = 30_000;

@@ -1,7 +1,7 @@
 /** On a real Docker engine with nginx and Caddy, the remedies of `starling doctor` work as they are printed. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { exampleReceiver } from '@starling/contract';
+import { exampleReceiver } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findProgram, isInstalled } from '../../support/installed.mjs';
 import { printed, stepsIn } from '../../support/printed-commands.ts';

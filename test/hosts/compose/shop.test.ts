@@ -1,6 +1,6 @@
 /** Judges what a chat receives about Compose projects on a real engine (docs/develop/testing.md). */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ChangesResponse } from '@starling/contract';
+import type { ChangesResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { hostAddress, outside, Site } from '../stack/site.ts';
 import { Engine } from './engine.ts';

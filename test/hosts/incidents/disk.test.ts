@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect } from 'vitest';
 import { TestHosts, incident } from './fleet/fleet.ts';
 

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ExpectationsResponse } from '@starling/contract';
+import type { ExpectationsResponse } from '@starling/monitor/api';
 import { describe, expect } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { findProgram, isInstalled } from '../../support/installed.mjs';

@@ -1,4 +1,5 @@
-import type { PeersResponse, RulesResponse } from '@starling/contract';
+import type { PeersResponse } from '@starling/contract';
+import type { RulesResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { released, setup as buildRelease } from '../../processes/compatibility/released-build.ts';
 import { isInHistory, lastRelease } from '../../processes/compatibility/releases.ts';

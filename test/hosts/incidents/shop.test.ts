@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { GraphResponse } from '@starling/contract';
+import type { GraphResponse } from '@starling/monitor/api';
 import { describe, expect } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { findProgram, isInstalled } from '../../support/installed.mjs';

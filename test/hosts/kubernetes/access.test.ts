@@ -1,5 +1,5 @@
 /** One release goes down through the levels of access, with at most one node. */
-import type { GraphResponse, WorkloadsResponse } from '@starling/contract';
+import type { GraphResponse, WorkloadsResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { helm, httpGet, kubectl, nodePods, run } from './support/kubectl.ts';
 import { machinesSkipReason } from './support/machines.ts';

@@ -1,5 +1,5 @@
 /** This story disturbs the whole cluster, so it runs alone. test/fleet/managed-cluster.test.ts has the story in virtual time. */
-import type { NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { stopDeployments } from './support/cluster-faults.ts';
 import { kubectl } from './support/kubectl.ts';
@@ -23,7 +23,7 @@ it(
       const status = ['--container', 'node', '--', 'sh', '-c', 'starling status --json || true'];
       const { findings = [] } = JSON.parse(
         await inNamespace('exec', `daemonset/${release}`, ...status),
-      ) as NodesResponse;
+      ) as MonitorNodesResponse;
       const { since, evidence } = findings.find(({ cause }) => cause === 'certificates-not-renewed') ?? {};
       const isLate = Number(evidence?.['expired']) > 0 && Date.now() - Date.parse(since ?? '') > 150_000;
       return isLate ? null : findings.map(({ sentence }) => sentence).join(' | ');

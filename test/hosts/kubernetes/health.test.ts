@@ -3,7 +3,8 @@
  * hit every other test, so this file runs alone. The file leaves the cluster with node-1 to node-3 in working order.
  */
 import { join } from 'node:path';
-import type { Finding, GraphResponse, NodesResponse, WorkloadsResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { Finding, GraphResponse, WorkloadsResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { browserSkipReason } from '../../processes/ui/browser.ts';
 import {
@@ -71,7 +72,7 @@ async function addMachine(name: string): Promise<void> {
 const podOn = (name: string, component = 'node'): Promise<Pod> => podOnMachine(namespace, name, component);
 
 /** Asks the web UI on node-1. */
-async function network(): Promise<Required<NodesResponse>> {
+async function network(): Promise<Required<MonitorNodesResponse>> {
   if (forward === undefined) {
     const opened = await portForward(namespace, (await podOn('node-1', 'ui')).metadata.name, 8080);
     if (forward === undefined) forward = opened;
@@ -87,7 +88,7 @@ async function network(): Promise<Required<NodesResponse>> {
     },
   );
   if (!answer.ok) throw new Error(`${answer.status} ${await answer.text()}`);
-  return (await answer.json()) as Required<NodesResponse>;
+  return (await answer.json()) as Required<MonitorNodesResponse>;
 }
 
 async function get(path: string): Promise<unknown> {

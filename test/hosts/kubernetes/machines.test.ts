@@ -1,7 +1,8 @@
 /** The DaemonSet on three machines that fill up, hang, shut down, come and go. At the end, node-3 is gone. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Finding, NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { Finding } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Chat, openChat } from './support/chat.ts';
 import { chart, helm, isReady, kubectl, podOnMachine, root, run } from './support/kubectl.ts';
@@ -41,7 +42,7 @@ async function get<T>(path: string): Promise<T> {
   return (await answer.json()) as T;
 }
 
-const network = () => get<Required<NodesResponse>>('/v1/nodes');
+const network = () => get<Required<MonitorNodesResponse>>('/v1/nodes');
 const nodeOf = async (name: string) => (await network()).nodes.find((node) => node.name === name);
 const sentencesOf = (findings: readonly Finding[]) => findings.map(({ sentence }) => sentence).join(' | ') || 'none';
 

@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CheckInfo, ChecksResponse, CoverageResponse, PolicyResponse } from '@starling/contract';
+import type { CheckInfo, ChecksResponse, CoverageResponse, PolicyResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { InstallPage } from '../../support/install-page.ts';
 import { machine } from './support/machines.ts';

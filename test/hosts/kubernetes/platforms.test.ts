@@ -2,7 +2,7 @@
  * A cluster that differs from the usual cluster: a stand-in for Cilium answers at port 10256, Traefik uses `safeNaming`, and a
  * firewall closes a second controller to other machines. Each test continues where the previous test has ended.
  */
-import type { CoverageResponse } from '@starling/contract';
+import type { CoverageResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isInstalled } from '../../support/installed.mjs';
 import { kubectl } from './support/kubectl.ts';

@@ -5,15 +5,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { NodesResponse, SeriesResponse } from '@starling/contract';
 import type {
   ChangesResponse,
   CheckInfo,
   ChecksResponse,
   IncidentsResponse,
-  NodesResponse,
-  SeriesResponse,
   SilencesResponse,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { RequestCounts } from '../../../services/monitor/src/records/request-counts.ts';
 import { lastRelease, unpack } from '../../processes/compatibility/releases.ts';

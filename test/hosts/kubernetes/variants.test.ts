@@ -2,7 +2,7 @@
  * One short story for each way to install the chart: install, port-forward, scrape, break a site, get the message, mend the
  * site. The chosen variants run side by side, and watch one site. The gate runs `production`, and `.ci/run --all` runs all of them.
  */
-import type { ChecksResponse } from '@starling/contract';
+import type { ChecksResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kubectl, nodePods, run } from './support/kubectl.ts';
 import { machinesSkipReason } from './support/machines.ts';

@@ -8,7 +8,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import type { NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import type { TestContext } from 'vitest';
 import { rulesOnSharedMachine } from '../incidents/fleet/fleet.ts';
 import { Namespace, nextEvent } from '../incidents/fleet/namespace.ts';
@@ -272,8 +272,8 @@ export class LanHost {
     return JSON.parse(text) as Answer | null;
   }
 
-  async until(what: string, isTrue: (view: NodesResponse) => boolean): Promise<void> {
-    let view: NodesResponse | null = null;
+  async until(what: string, isTrue: (view: MonitorNodesResponse) => boolean): Promise<void> {
+    let view: MonitorNodesResponse | null = null;
     const describe = (): string =>
       view === null
         ? `${this.name} answers. Its log ends with: ${this.output.slice(-1_000)}`

@@ -2,7 +2,7 @@
 import { cpSync, lstatSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PolicyResponse, SilencesResponse } from '@starling/contract';
+import type { PolicyResponse, SilencesResponse } from '@starling/monitor/api';
 import { beforeAll, describe, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
 import { saveGateway } from '../../../services/cli/src/saved-gateway.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import type { NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import type * as Library from '../../../services/network/src/library/index.ts';
@@ -114,7 +114,7 @@ describe.skipIf(skipReason !== '')(`Events and values beside ${lastRelease}${ski
     await Promise.all(keys.map((key) => sender.broadcast('invalidated', Buffer.from(key))));
     await expect.poll(() => seen.length, poll).toBeGreaterThanOrEqual(keys.length);
     expect(seen).toEqual(keys);
-    const view = (await relay.get<NodesResponse>('/v1/nodes')) as NodesResponse;
+    const view = (await relay.get<MonitorNodesResponse>('/v1/nodes')) as MonitorNodesResponse;
     expect(view.nodes.map(({ name, state }) => `${name} ${state}`).sort()).toEqual([
       'receiver alive',
       'relay alive',

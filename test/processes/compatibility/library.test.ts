@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { NodeResponse, NodesResponse, PeersResponse } from '@starling/contract';
+import type { NodeResponse, PeersResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import type * as Library from '../../../services/network/src/library/index.ts';
@@ -58,7 +59,7 @@ async function start(name: string): Promise<Program> {
   return { ...network, listen, errors, seen };
 }
 
-const view = async () => (await relay.get<NodesResponse>('/v1/nodes')) as NodesResponse;
+const view = async () => (await relay.get<MonitorNodesResponse>('/v1/nodes')) as MonitorNodesResponse;
 const stateAtRelay = async (name: string) => (await view()).nodes.find((node) => node.name === name)?.state;
 const namesAt = (program: Program) => program.members().map(({ name }) => name);
 

@@ -4,7 +4,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { ChecksResponse, NodesResponse, RevocationsResponse, SnapshotMessage } from '@starling/contract';
+import type { RevocationsResponse } from '@starling/contract';
+import type { MonitorNodesResponse, MonitorSnapshotMessage } from '@starling/monitor/api';
+import type { ChecksResponse } from '@starling/monitor/api';
 import { revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
@@ -32,7 +34,7 @@ let network: ProcessNetwork;
 let operator: OperatorFolder;
 const nodes = new Map<string, NodeProcess>();
 const node = (name: string) => nodes.get(name) as NodeProcess;
-const view = (name: string) => node(name).get<NodesResponse>('/v1/nodes');
+const view = (name: string) => node(name).get<MonitorNodesResponse>('/v1/nodes');
 const gateways = { last: '', new: '' };
 
 /** What the webhook accepted about the queues of `last-1`, such as "begun a by new-1". */
@@ -108,7 +110,7 @@ describe.skipIf(skipReason !== '')(`${lastRelease} ("last") beside today's ("new
     gateways[gateway] ||= (
       await startGateway(network, programs[gateway].gateway, [node(`${target}-1`), ...others])
     ).url;
-    const messages = await readStream<SnapshotMessage>(`${gateways[gateway]}/v1/stream?target=${target}-1`);
+    const messages = await readStream<MonitorSnapshotMessage>(`${gateways[gateway]}/v1/stream?target=${target}-1`);
     const snapshot = messages.find(({ type }) => type === 'snapshot');
     expect(snapshot?.asOf.name).toBe(`${target}-1`);
     expect(snapshot?.nodes.map(({ name }) => name).sort()).toEqual([...nodes.keys()].sort());

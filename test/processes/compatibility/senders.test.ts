@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { it } from 'vitest';
 import { ProcessNetwork } from '../integration/node-process.ts';
 import type { ReceivedNotification } from '../integration/notification-server.ts';
@@ -61,7 +61,7 @@ it.skipIf(skipReason !== '')(
       writeFileSync(file, `test_fault ${value}\n`);
       renameSync(file, `${file}.prom`);
     };
-    const view = (): Promise<NodesResponse | null> => newNode.get<NodesResponse>('/v1/nodes');
+    const view = (): Promise<MonitorNodesResponse | null> => newNode.get<MonitorNodesResponse>('/v1/nodes');
     const expectAll = (...statuses: string[]): Promise<void> =>
       expect
         .poll(() => [...received].sort(), poll)

@@ -6,15 +6,8 @@
 import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type {
-  ChangesResponse,
-  PolicyResponse,
-  EventsResponse,
-  RevocationsResponse,
-  SelfResponse,
-  SeriesResponse,
-  SilencesResponse,
-} from '@starling/contract';
+import type { EventsResponse, RevocationsResponse, SelfResponse, SeriesResponse } from '@starling/contract';
+import type { ChangesResponse, PolicyResponse, SilencesResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
 import { HostFolder } from '../../../services/cli/src/hosts/host-folder.ts';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';

@@ -3,7 +3,7 @@
  * a field. Before you change a list here, make sure that a file without the field still opens, and that 0.1.0 still opens
  * a file with the field. stored-data.test.ts tests both directions.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { Invitation, NetworkSettings } from '../../../services/cli/src/hosts/invitation.ts';
 import type { IssuedInvitation } from '../../../services/cli/src/hosts/operator-folder.ts';
 import type { SavedConditions } from '../../../services/monitor/src/core/rules/condition-monitor.ts';

@@ -8,7 +8,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { problems, schemas } from '@starling/contract';
+import { problems } from '@starling/contract';
+import { monitorSchemas } from '@starling/monitor/api';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import * as commands from '../../../services/cli/src/commands/index.ts';
 import { exitCodes } from '../../../services/network/src/errors.ts';
@@ -137,7 +138,7 @@ async function notifications(): Promise<string[]> {
 }
 
 function streamMessages(): string[] {
-  return Object.values(schemas as Record<string, Schema>).flatMap((schema) => {
+  return Object.values(monitorSchemas as Record<string, Schema>).flatMap((schema) => {
     const type = schema.properties?.['type']?.const;
     return typeof type === 'string' ? prefixed(type, fieldsOfSchema(schema)) : [];
   });

@@ -1,7 +1,8 @@
 /** Real nodes, of which one sees a machine whose packages, units, pods and kernel the test changes. */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChangesResponse, HistoryResponse } from '@starling/contract';
+import type { HistoryResponse } from '@starling/contract';
+import type { ChangesResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChangingMachine } from '../../../services/monitor/src/past/changes/machine.fixture.ts';
 import { noRules } from '../../support/cluster-process.ts';

@@ -4,7 +4,8 @@ import { createPrivateKey, sign } from 'node:crypto';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodesResponse, RevocationsResponse, SelfResponse } from '@starling/contract';
+import type { RevocationsResponse, SelfResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { encodeRevocations, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { signEntry } from '@starling/gossip/format';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -69,10 +70,10 @@ async function get<T>(name: string, path: string): Promise<T | null> {
 }
 
 /** `gone` must not be listed in any state. */
-async function untilListed(name: string, alive: string[], gone = ''): Promise<NodesResponse> {
+async function untilListed(name: string, alive: string[], gone = ''): Promise<MonitorNodesResponse> {
   let listed = '';
   const probe = async () => {
-    const answer = await get<NodesResponse>(name, '/v1/nodes');
+    const answer = await get<MonitorNodesResponse>(name, '/v1/nodes');
     listed = String(
       answer?.nodes
         .filter((node) => node.state === 'alive' || node.name === gone)
@@ -207,7 +208,7 @@ describe('A revoked host', () => {
     for (const seed of ['web-1', 'web-2'])
       expect((await checkSeedAs('web-3', seed)).text).toContain('says that this host is revoked');
     const textsOfRevoked = async () =>
-      (await get<NodesResponse>('web-3', '/v1/nodes'))?.findings?.map(({ text }) => text);
+      (await get<MonitorNodesResponse>('web-3', '/v1/nodes'))?.findings?.map(({ text }) => text);
     await eventually(
       'web-3 knows why',
       async () => /because it was revoked/.test(String(await textsOfRevoked())),

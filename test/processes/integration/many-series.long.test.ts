@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { FindingsResponse } from '@starling/contract';
+import type { FindingsResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { openNetwork, run, startCapped, urlOf } from './capped-node.ts';
 import type { NodeProcess, ProcessNetwork } from './node-process.ts';

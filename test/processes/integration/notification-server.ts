@@ -1,7 +1,7 @@
 /** A plain HTTP server that is the webhook of nodes. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 
 export interface ReceivedNotification {
   readonly text: string;

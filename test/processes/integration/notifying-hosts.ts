@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { FindingsResponse } from '@starling/contract';
+import type { FindingsResponse } from '@starling/monitor/api';
 import { expect, onTestFinished } from 'vitest';
 import { noRules } from '../../support/cluster-process.ts';
 import { type NodeProcess, ProcessNetwork } from './node-process.ts';

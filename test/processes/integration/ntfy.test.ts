@@ -1,6 +1,6 @@
 /** A real node sends to a real ntfy server, also with addresses that name no valid topic. */
 import { spawn } from 'node:child_process';
-import type { NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { isInstalled } from '../../support/installed.mjs';
@@ -34,7 +34,7 @@ it.runIf(isInstalled('ntfy'))(
 
     // The node reports the mistake before it has tried to send anything.
     const readFindings = async () =>
-      (await node.get<NodesResponse>('/v1/nodes'))?.findings?.map(({ sentence }) => sentence).join();
+      (await node.get<MonitorNodesResponse>('/v1/nodes'))?.findings?.map(({ sentence }) => sentence).join();
     await expect.poll(readFindings).toContain(rule);
 
     const { body } = await requestApi(node.program.apiPort, '/v1/notifications/test', network.client, {

@@ -2,13 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type Disagreement,
-  type NodesResponse,
-  paths,
-  type PeersResponse,
-  type StreamMessage,
-} from '@starling/contract';
+import { paths, type PeersResponse } from '@starling/contract';
+import type { MonitorDisagreement, MonitorNodesResponse, MonitorStreamMessage } from '@starling/monitor/api';
 import { openGateway } from '@starling/gateway';
 import { createLog } from '@starling/runtime';
 import { checkCertificates, TrustedRoots } from '@starling/runtime/certificates';
@@ -39,7 +34,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
     for (const node of nodes) {
       let disagreement = '';
       const sees = async () =>
-        (disagreement = disagreementOf(await node.get<NodesResponse>('/v1/nodes'), names)) === '';
+        (disagreement = disagreementOf(await node.get<MonitorNodesResponse>('/v1/nodes'), names)) === '';
       await eventually(`${node.program.name} agrees with ${nodes.length} nodes`, sees, deadlineMs).catch(
         (error: Error) => {
           throw new Error(`${error.message}: ${disagreement}`, { cause: error });
@@ -111,10 +106,10 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
       random: Math.random,
     });
     closing.push(() => gateway.close());
-    let newest: Disagreement | null = null;
+    let newest: MonitorDisagreement | null = null;
     const page = new WebSocket(`ws://127.0.0.1:${gateway.address.port}${paths.stream}`);
     page.on('message', (data: Buffer) => {
-      const message = JSON.parse(data.toString('utf8')) as StreamMessage;
+      const message = JSON.parse(data.toString('utf8')) as MonitorStreamMessage;
       if (message.type === 'disagreement') newest = message.disagreement;
     });
     return () => newest;
@@ -145,7 +140,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
       for (const node of left)
         await eventually(
           `${node.program.name} judges the other half failed`,
-          async () => failedIn(await node.get<NodesResponse>('/v1/nodes')).join() === lost,
+          async () => failedIn(await node.get<MonitorNodesResponse>('/v1/nodes')).join() === lost,
           deadlineMs,
         );
       const hasTold = (status: 'begun' | 'ended') =>
@@ -215,7 +210,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
       for (const node of right)
         await eventually(
           `${node.program.name} judges left-1 failed`,
-          async () => failedIn(await node.get<NodesResponse>('/v1/nodes')).join() === 'left-1',
+          async () => failedIn(await node.get<MonitorNodesResponse>('/v1/nodes')).join() === 'left-1',
           deadlineMs,
         );
       const [message] = await eventually(

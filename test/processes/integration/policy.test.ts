@@ -4,14 +4,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import {
-  apiRoutes,
-  type ChecksResponse,
-  compileValidator,
-  type PolicyResponse,
-  type RulesResponse,
-} from '@starling/contract';
+import { compileValidator } from '@starling/contract';
 import { signEntry } from '@starling/gossip/format';
+import { type ChecksResponse, monitorRoutes, type PolicyResponse, type RulesResponse } from '@starling/monitor/api';
 import { maxPackedPolicyBytes, packPolicy, policyEntryKey, policyKind } from '@starling/monitor/policy';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
@@ -115,7 +110,7 @@ it('three places decide a check, and the API, the terminal and Prometheus show t
     ),
   });
   const answer = await get<ChecksResponse>(hosts[0]!, '/v1/checks');
-  expect(compileValidator(apiRoutes.listChecks.response)(answer)).toBe(true);
+  expect(compileValidator(monitorRoutes.listChecks.response)(answer)).toBe(true);
   expect(JSON.stringify(answer)).not.toContain('secret');
   const exposition = await (await fetch(`http://127.0.0.1:${hosts[0]!.program.metricsPort}/metrics`)).text();
   expect(exposition).toContain('\nstarling_check_up{check="shop"} 0\n');

@@ -3,7 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import type { HistoryResponse, IncidentInfo, NodesResponse } from '@starling/contract';
+import type { HistoryResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { IncidentInfo } from '@starling/monitor/api';
 import { it, type TestContext } from 'vitest';
 import { noRules } from '../../support/cluster-process.ts';
 import { type NodeProcess, ProcessNetwork } from './node-process.ts';
@@ -97,7 +99,7 @@ it('a node that crashes during an outage gets the missed events from its peers',
     const [own] = await incidentsOf(node, 'check-down');
     expectNear(own?.start, seen.start);
     expectNear(own?.end, seen.end);
-    const moment = await get<NodesResponse>(node, `/v1/nodes?at=${healthyAt}`);
+    const moment = await get<MonitorNodesResponse>(node, `/v1/nodes?at=${healthyAt}`);
     expect(moment?.findings?.map(({ cause }) => cause)).toEqual(['missing', 'no-sender']);
     const report = () => get<{ report: { start: string }; markdown: string }>(node, `/v1/incidents/${id}/report`);
     await expect.poll(async () => (await report())?.markdown, poll).toContain('Unlocked');
@@ -148,7 +150,7 @@ it(
 
     const momentsOn = async (node: NodeProcess): Promise<unknown[]> => {
       const moments = await Promise.all(
-        [healthyAt, missingAt].map((at) => get<NodesResponse>(node, `/v1/nodes?at=${at}`)),
+        [healthyAt, missingAt].map((at) => get<MonitorNodesResponse>(node, `/v1/nodes?at=${at}`)),
       );
       return moments.map((moment) => ({
         counts: moment?.counts,

@@ -87,9 +87,12 @@ it('a node with telemetry only loads only the manifest of the monitor until a re
   expect(await scrape('/metrics')).toContain('starling_records_unreadable_total{kind="workloads"} 0');
   expect((await sensor.nodes()).map(({ name }) => name).sort()).toEqual(['full', 'sensor']);
   expect(await sensor.get('/v1/history')).toHaveProperty('series');
-  expect(await sensor.get('/v1/incidents')).toBeNull();
   await expect.poll(() => loadedModulesIn(sensor.output)).toContain('services/node/src/api/api-server.ts');
   expect(loadedFrom(monitorFolders)).toEqual(['services/monitor/src/manifest.ts']);
+
+  expect(await sensor.get('/v1/incidents')).toBeNull();
+  await expect.poll(() => loadedFrom(monitorFolders)).toContain('services/monitor/src/api/routes.ts');
+  expect(loadedFrom(/^services\/monitor\/src\/(?!api\/|manifest\.ts)/)).toEqual([]);
 
   await expect.poll(() => sensor.get('/v1/nodes/full/records/rules')).toMatchObject({ state: 'readable' });
   expect(await sensor.get('/v1/nodes?at=1s')).toHaveProperty('findings');

@@ -2,7 +2,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChangesResponse, PolicyResponse, SilencesResponse } from '@starling/contract';
+import type { ChangesResponse, PolicyResponse, SilencesResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
 import { caps, openNetwork, run, startCapped, urlOf } from './capped-node.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import type { NodesResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildPackages } from '../../../scripts/packaging/build.mjs';
 import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.ts';
@@ -27,9 +27,9 @@ describe.skipIf(!canRun)('Hosts under systemd', () => {
   let machines: Containers;
 
   const statusOf = async (host: string) =>
-    JSON.parse((await machines.try(host, 'starling status --json')).stdout || 'null') as NodesResponse | null;
+    JSON.parse((await machines.try(host, 'starling status --json')).stdout || 'null') as MonitorNodesResponse | null;
   const untilAlive = async (host: string, names: string[]) => {
-    let status: NodesResponse | null = null;
+    let status: MonitorNodesResponse | null = null;
     const listed = () => status?.nodes.map(({ name, state }) => `${name} ${state}`).sort();
     const isReached = async () => {
       status = await statusOf(host);

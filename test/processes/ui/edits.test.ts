@@ -1,7 +1,7 @@
 /** Two real browsers and the command line edit one real node at once, through the editor that signs with the operator key. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { paths, type PolicyResponse, type SilencesResponse } from '@starling/contract';
+import { monitorPaths, type PolicyResponse, type SilencesResponse } from '@starling/monitor/api';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
@@ -22,9 +22,9 @@ let kim: Page;
 let lee: Page;
 
 const button = (scope: Page | Locator, name: string): Locator => scope.getByRole('button', { name, exact: true });
-const policy = async (): Promise<PolicyResponse | null> => node.get<PolicyResponse>(paths.policy);
+const policy = async (): Promise<PolicyResponse | null> => node.get<PolicyResponse>(monitorPaths.policy);
 const ruleNamed = async (name: string) => (await policy())?.rules.find((rule) => rule.name === name);
-const silences = async () => (await node.get<SilencesResponse>(paths.silences))?.silences;
+const silences = async () => (await node.get<SilencesResponse>(monitorPaths.silences))?.silences;
 const inBoth = (act: (page: Page) => Promise<unknown>): Promise<unknown> => Promise.all([kim, lee].map(act));
 const cardOf = (page: Page): Locator => page.locator('[data-cause=queue-full]');
 
@@ -39,7 +39,7 @@ async function freezePolicy(page: Page): Promise<void> {
   const json = await policy();
   let isFrozen = true;
   page.on('request', (request) => (isFrozen &&= request.method() !== 'POST'));
-  await page.route(`**${paths.policy}`, (route) => (isFrozen ? route.fulfill({ json }) : route.fallback()));
+  await page.route(`**${monitorPaths.policy}`, (route) => (isFrozen ? route.fulfill({ json }) : route.fallback()));
 }
 
 /** Lets the next request reach the gateway, and loses its answer. */
@@ -137,7 +137,7 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
     // The browser keeps no body of an answer that the page has abandoned, and such an answer changes nothing on the page.
     const reloaded = kim.waitForResponse(
       async (answer) =>
-        answer.url().endsWith(paths.policy) && (await answer.text().catch(() => '')).includes('backlog'),
+        answer.url().endsWith(monitorPaths.policy) && (await answer.text().catch(() => '')).includes('backlog'),
     );
     await button(kim, 'Add the rule').click();
     await Promise.all([reloaded, kim.getByText('It is unknown whether the change was made.').waitFor()]);
@@ -186,7 +186,7 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
     let release = (): void => undefined;
     const bothHaveClicked = new Promise<void>((resolve) => (release = resolve));
     await inBoth((page) =>
-      page.route(`**${paths.silences}`, async (route) => {
+      page.route(`**${monitorPaths.silences}`, async (route) => {
         await bothHaveClicked;
         await route.fallback();
       }),
@@ -220,7 +220,7 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
   });
 
   it('end a silence and remove a mute on the card that shows them', async () => {
-    await fetch(`${url}${paths.silences}?rule=queue-full&for=1h&reason=planned`, { method: 'POST' });
+    await fetch(`${url}${monitorPaths.silences}?rule=queue-full&for=1h&reason=planned`, { method: 'POST' });
     await button(cardOf(kim), 'End silence').waitFor();
     await button(cardOf(kim), 'End silence').click();
     await kim.getByTestId('silence-note').waitFor({ state: 'detached' });

@@ -1,5 +1,5 @@
 /** The workloads of many teams, which fill a made-up cluster. Each team has a namespace with one application. */
-import type { GraphResponse, WorkloadsResponse } from '@starling/contract';
+import type { GraphResponse, WorkloadsResponse } from '@starling/monitor/api';
 
 const parts = ['front', 'api', 'worker', 'cache', 'database', 'search', 'mailer', 'exporter', 'reports', 'admin'];
 const calls = ['front api', 'api cache', 'api database', 'api search', 'worker database', 'admin api'];

@@ -1,5 +1,5 @@
 /** One made-up host on which Docker Compose runs a web shop and a few other applications. */
-import type { HostServicesResponse } from '@starling/contract';
+import type { HostServicesResponse } from '@starling/monitor/api';
 import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
 import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.ts';
 import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.ts';

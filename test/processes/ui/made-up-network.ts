@@ -1,6 +1,6 @@
 /** A made-up network in a known situation, as some of its nodes see it. The same seed gives the same network. */
-import type { NetworkResponse } from '@starling/contract';
 import { limits, type MemberState, type NodeId, pickMany, seededRandom } from '@starling/gossip';
+import type { NetworkResponse } from '@starling/monitor/api';
 import type { Certificates } from '@starling/runtime/certificates';
 import {
   clusterTagOf,

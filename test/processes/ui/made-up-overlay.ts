@@ -1,5 +1,6 @@
 /** The connections of all nodes of a made-up network, and what the nodes would publish about these connections. */
-import { groupBy, type NetworkResponse, type TcpReason } from '@starling/contract';
+import { groupBy, type TcpReason } from '@starling/contract';
+import type { NetworkResponse } from '@starling/monitor/api';
 import { attachmentOf } from '../../../services/monitor/src/members/links/attachment.ts';
 import type { MadeUpNode, MadeUpNodeOptions } from './made-up-node.ts';
 

@@ -8,7 +8,7 @@ import {
   type HostServicesResponse,
   incidentIdOf,
   type WorkloadsResponse,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { completeFinding } from '@starling/monitor/core/findings/finder';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { notificationsKind } from '@starling/monitor/records/notification-records';

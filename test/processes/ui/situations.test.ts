@@ -1,6 +1,7 @@
 /** What the page says about made-up networks in known situations, and whether everybody can read and use the page. */
 import http from 'node:http';
-import { type ChangesMessage, type GatewayMessage, paths, type SnapshotMessage } from '@starling/contract';
+import { type GatewayMessage, paths } from '@starling/contract';
+import type { MonitorChangesMessage, MonitorSnapshotMessage } from '@starling/monitor/api';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
@@ -391,14 +392,14 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       socket.once('upgrade', ({ socket: { bytesRead }, socket: connection }) => {
         kilobytes = () => (connection.bytesRead - bytesRead) / 1_000;
       });
-      await nextMessage<SnapshotMessage>(socket);
+      await nextMessage<MonitorSnapshotMessage>(socket);
       const firstKilobytes = kilobytes();
       // The clock of the made-up network jumps with its first delivery, so the period begins with the first changes.
       let startMs: number | undefined;
       let seconds = 0;
       await new Promise<void>((resolve) =>
         socket.on('message', (data: Buffer) => {
-          const message = JSON.parse(data.toString()) as ChangesMessage | GatewayMessage;
+          const message = JSON.parse(data.toString()) as MonitorChangesMessage | GatewayMessage;
           if (message.type !== 'changes') return;
           startMs ??= Date.parse(message.asOf.time);
           seconds = (Date.parse(message.asOf.time) - startMs) / 1_000;

@@ -1,12 +1,6 @@
 /** The features of a made-up node: the real finders and handlers, over the records that the made-up nodes publish. */
-import type {
-  CheckInfo,
-  ListedWorkload,
-  PodsResponse,
-  CheckResult,
-  ChecksResponse,
-  RouteHandlers,
-} from '@starling/contract';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
+import type { CheckInfo, CheckResult, ChecksResponse, ListedWorkload, PodsResponse } from '@starling/monitor/api';
 import { type FinderView, finderViewOf } from '@starling/monitor/core/findings/finder';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import { fromHex } from '@starling/gossip';
@@ -85,7 +79,7 @@ function recentResultsOf({ state, since, durationSeconds }: CheckInfo): CheckRes
 export function featuresOf(
   network: MadeUpNetwork,
   ownView: MadeUpView,
-): { readonly findings: Findings; readonly handlers: Partial<RouteHandlers> } {
+): { readonly findings: Findings; readonly handlers: Partial<MonitorRouteHandlers> } {
   const { self, state } = ownView;
   const { shop } = network;
   const workloads = shop?.workloads ?? [];
@@ -125,7 +119,7 @@ export function featuresOf(
     const own = verdicts(view).map((verdict) => withHistory(reportCheck(verdict, view)));
     return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...own, ...clusterCheckRows(view)] };
   };
-  const handlers: Partial<RouteHandlers> = {
+  const handlers: Partial<MonitorRouteHandlers> = {
     ...(listExpectations && { listExpectations }),
     ...coverageHandlers({ ...context, findings: () => findings.current(), countExpected }),
     ...changeHandlers(context, () => Promise.resolve()),

@@ -1,5 +1,6 @@
 /** The real feature of reports on a made-up node. The node stores nothing, and its messages leave after half a minute. */
-import { type CheckResult, type RouteHandlers, startMsOf } from '@starling/contract';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
+import { type CheckResult, startMsOf } from '@starling/monitor/api';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import { changesDuring } from '../../../services/monitor/src/past/changes/during.ts';
 import { reportsFeature } from '../../../services/monitor/src/past/reports/node.ts';
@@ -13,7 +14,7 @@ export function reportHandlersOf(
   { self, state }: Pick<MadeUpView, 'self' | 'state'>,
   findings: Findings,
   checkResults: (name: string) => readonly CheckResult[],
-): Pick<RouteHandlers, 'getIncidentReport'> {
+): Pick<MonitorRouteHandlers, 'getIncidentReport'> {
   const started = Promise.resolve(
     reportsFeature.start({
       ...contextOf({ self: { id: self.id, name: self.name } }),
@@ -34,6 +35,6 @@ export function reportHandlersOf(
     }),
   );
   return {
-    getIncidentReport: async (request) => ((await started).handlers as RouteHandlers).getIncidentReport(request),
+    getIncidentReport: async (request) => ((await started).handlers as MonitorRouteHandlers).getIncidentReport(request),
   };
 }

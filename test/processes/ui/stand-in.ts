@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PolicyResponse } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 import { readPolicy, ruleSettingsOf } from '@starling/monitor/policy';
 import { openGateway } from '@starling/gateway';
 import type { NodeId } from '@starling/gossip';
@@ -59,6 +59,7 @@ export async function startStandIn({
     const { self, state } = view;
     const { findings, handlers } = featuresOf(network, view);
     const clock = { now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }) };
+    const withPolicy = { ...handlers, getPolicy: () => describePolicy(view, policyFile, installation) };
     const api = await startApi({
       ...{ view: state, cluster, log, version: self.version, listen: { host, port: 0 }, tls: () => certificates },
       clock,
@@ -67,7 +68,8 @@ export async function startStandIn({
       onViewed: () => undefined,
       findings,
       plugInHandlers: monitorHandlers(findings, clock, handlers),
-      handlers: { ...handlers, getPolicy: () => describePolicy(view, policyFile, installation) },
+      loadPlugInApi: () => import('@starling/monitor/api'),
+      handlers: withPolicy,
     });
     apis.push(api);
     return { name: self.name, url: new URL(`https://${host}:${api.address.port}`) };

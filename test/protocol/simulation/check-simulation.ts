@@ -3,7 +3,8 @@
  * real ones on every node. Gossip is a shared table of records, and a probe is a call of `answer`.
  */
 import { createHash } from 'node:crypto';
-import type { AsOf, Finding, NodeStatus } from '@starling/contract';
+import type { AsOf, NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { TaskGroup, TimerScheduler } from '@starling/runtime';
 import { expect, onTestFinished, vi } from 'vitest';
 import type { ServiceCheck } from '../../../services/monitor/src/core/policy/check-definition.ts';

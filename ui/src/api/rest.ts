@@ -4,46 +4,49 @@ import {
   pageOriginHeader,
   parseJson,
   paths,
-  type apiRoutes,
-  type ChangesResponse,
   sessionSecretHeader,
   streamKeyHeader,
   streamSecretLength,
   tokenHeader,
-  type CheckResponse,
-  type ChecksResponse,
   type ConnectionsResponse,
   type DecodedRecordResponse,
   type EventsResponse,
   type ForgetResponse,
   type GatewayStatus,
-  type GraphResponse,
   type HistoryResponse,
-  type NotificationTestResponse,
   type TraceResponse,
-  type TrialResponse,
-  type IncidentReportResponse,
-  type IncidentResponse,
-  type IncidentsResponse,
   type MetricResponse,
-  type NetworkResponse,
   type NodeResponse,
   type NodesResponse,
   type Problem,
-  type PodsResponse,
   type RecordResponse,
   type RevocationsResponse,
-  type SchedulingResponse,
-  type WholeIncidentsResponse,
-  type WorkloadsResponse,
-  type ServicePast,
   type Session,
-  type SilencesResponse,
-  type AcknowledgeResponse,
   formatPerson,
   personHeader,
   type TrustResponse,
 } from '@starling/contract';
+import {
+  type AcknowledgeResponse,
+  type ChangesResponse,
+  type CheckResponse,
+  type ChecksResponse,
+  type GraphResponse,
+  type IncidentReportResponse,
+  type IncidentResponse,
+  type IncidentsResponse,
+  monitorPaths,
+  type monitorRoutes,
+  type NetworkResponse,
+  type NotificationTestResponse,
+  type PodsResponse,
+  type SchedulingResponse,
+  type ServicePast,
+  type SilencesResponse,
+  type TrialResponse,
+  type WholeIncidentsResponse,
+  type WorkloadsResponse,
+} from '@starling/monitor/api';
 import { useStorage } from '@vueuse/core';
 
 /** The longest silence of the gateway. A large answer may take longer on a slow link. */
@@ -240,7 +243,7 @@ export const fetchNodes = (from: string | null) => request<NodesResponse>(urlOf(
 export const fetchEvents = (from: string | null) =>
   request<EventsResponse>(urlOf(paths.events, from, { from: '24h', all: 'true' }));
 /** Importing the route itself would add the schemas of all routes to the first load. */
-const changesPath: (typeof apiRoutes)['listChanges']['path'] = '/v1/changes';
+const changesPath: (typeof monitorRoutes)['listChanges']['path'] = '/v1/changes';
 export const fetchChanges = (id: string, from: string | null): Promise<ChangesResponse | null> =>
   requestIfServed(urlOf(changesPath, from, { node: id, from: '366d' }));
 export const fetchRecentChanges = (from: string | null, since: string): Promise<ChangesResponse | null> =>
@@ -249,11 +252,11 @@ export const fetchServicePast = (subject: string, from: string | null, since: st
   request(urlOf('/v1/services/past', from, { subject, from: since }));
 export const fetchDecodedRecord = (id: string, kind: string, from: string | null) =>
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
-export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));
+export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(monitorPaths.network, from));
 export const fetchChecks = (from: string | null): Promise<ChecksResponse | null> =>
-  requestIfServed(urlOf(paths.checks, from));
+  requestIfServed(urlOf(monitorPaths.checks, from));
 export const fetchCheck = (name: string, from: string | null): Promise<CheckResponse | null> =>
-  requestIfServed(urlOf(`${paths.checks}/${encodeURIComponent(name)}`, from));
+  requestIfServed(urlOf(`${monitorPaths.checks}/${encodeURIComponent(name)}`, from));
 export const fetchGraph = (from: string | null, node?: string): Promise<GraphResponse | null> =>
   requestIfServed(urlOf('/v1/graph', from, node === undefined ? {} : { node }));
 export const fetchWorkloads = (from: string | null): Promise<WorkloadsResponse | null> =>
@@ -263,7 +266,7 @@ export const fetchTrace = (origin: string | null, from: string | null): Promise<
 export const tryCheck = (url: string, from: string | null): Promise<TrialResponse> =>
   request(urlOf('/v1/check-trials', from, { url }), 'POST');
 export const sendTestMessage = (from: string | null): Promise<NotificationTestResponse> =>
-  request(urlOf(paths.notificationTest, from), 'POST');
+  request(urlOf(monitorPaths.notificationTest, from), 'POST');
 export const fetchPods = (workload: string, from: string | null): Promise<PodsResponse | null> =>
   requestIfServed(urlOf('/v1/pods', from, { workload }));
 export const fetchScheduling = (node: string, from: string | null): Promise<SchedulingResponse | null> =>
@@ -274,15 +277,15 @@ export const fetchRecord = (id: string, from: string | null) => request<RecordRe
 export const fetchSession = () => request<Session>(urlOf(paths.session, null));
 export const signIn = (token: string): Promise<Session> => changeSession('POST', { [tokenHeader]: token });
 export const signOut = (): Promise<Session> => changeSession('DELETE');
-export const fetchSilences = (from: string | null) => request<SilencesResponse>(urlOf(paths.silences, from));
+export const fetchSilences = (from: string | null) => request<SilencesResponse>(urlOf(monitorPaths.silences, from));
 export const addSilence = (fields: Readonly<Record<string, string>>, from: string | null) =>
-  request<SilencesResponse>(urlOf(paths.silences, from, fields), 'POST');
+  request<SilencesResponse>(urlOf(monitorPaths.silences, from, fields), 'POST');
 export const acknowledge = (fields: Readonly<Record<string, string>>, from: string | null) =>
   request<AcknowledgeResponse>(urlOf('/v1/acknowledgements', from, fields), 'POST');
 export const withdrawAcknowledgement = (name: string, from: string | null): Promise<AcknowledgeResponse> =>
   request(urlOf('/v1/acknowledgements/withdraw', from, { name }), 'POST');
 export const cancelSilence = (id: string, from: string | null) =>
-  request<SilencesResponse>(urlOf(paths.cancelSilence(encodeURIComponent(id)), from), 'POST');
+  request<SilencesResponse>(urlOf(monitorPaths.cancelSilence(encodeURIComponent(id)), from), 'POST');
 export const fetchIncidents = (from: string | null, query: Readonly<Record<string, string>> = {}) =>
   request<IncidentsResponse>(urlOf('/v1/incidents', from, query));
 export const fetchWholeIncidents = (from: string | null): Promise<WholeIncidentsResponse> =>

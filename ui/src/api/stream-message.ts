@@ -1,5 +1,6 @@
 /** Parses and validates the messages of the stream. */
-import { schemas, compileValidator, parseJson, type StreamMessage } from '@starling/contract';
+import { compileValidator, parseJson, type StreamMessage } from '@starling/contract';
+import { monitorSchemas } from '@starling/monitor/api';
 import { maxNodes } from '../domain/network-view.ts';
 
 /** `unknown`: a message type of a later version, to be ignored. `malformed`: an update is lost, so a new snapshot is needed. */
@@ -9,15 +10,15 @@ export type ParsedMessage =
   | { readonly verdict: 'malformed' };
 
 const validators = {
-  snapshot: compileValidator(schemas.snapshotMessage),
-  changes: compileValidator(schemas.changesMessage),
-  upstream: compileValidator(schemas.upstreamMessage),
-  targets: compileValidator(schemas.targetsMessage),
-  fallback: compileValidator(schemas.fallbackMessage),
-  disagreement: compileValidator(schemas.disagreementMessage),
+  snapshot: compileValidator(monitorSchemas.snapshotMessage),
+  changes: compileValidator(monitorSchemas.changesMessage),
+  upstream: compileValidator(monitorSchemas.upstreamMessage),
+  targets: compileValidator(monitorSchemas.targetsMessage),
+  fallback: compileValidator(monitorSchemas.fallbackMessage),
+  disagreement: compileValidator(monitorSchemas.disagreementMessage),
 } as const;
 
-const isEvent = compileValidator(schemas.timelineEvent);
+const isEvent = compileValidator(monitorSchemas.timelineEvent);
 const malformed: ParsedMessage = { verdict: 'malformed' };
 
 export function readMessage(text: unknown): ParsedMessage {

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Is the network whole? The answer in one sentence, with its age. While cards show incidents, only screen readers get the sentence. */
-import { groupByIncident, headlineOf } from '@starling/contract';
+import { groupByIncident, headlineOf } from '@starling/monitor/api';
 import { computed } from 'vue';
 import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
 import { newestAgeSeconds } from '../domain/network-view.ts';

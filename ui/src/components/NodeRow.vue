@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A row of the table. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { Trend } from '../domain/machine-summary.ts';
 import type { ShownNode } from '../domain/network-view.ts';
 import { isDown } from '../domain/node-state.ts';

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** All nodes as a table. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
-import { describeFinding, formatMetric, isReplica, printable } from '@starling/contract';
+import { formatMetric, isReplica, printable } from '@starling/contract';
+import { describeFinding } from '@starling/monitor/api';
 import { formatCount, formatSpan } from '../domain/format.ts';
 import { describeMachineSilence } from '../monitor/domain/machine-silences.ts';
 import { describePorts, summaryOf } from '../domain/machine-summary.ts';

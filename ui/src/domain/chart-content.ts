@@ -1,5 +1,6 @@
 /** What one chart of a machine draws: its lines, the median of the others, the limits of rules, and incidents as bands. */
-import { type Finding, isTimestamp, unixSecondsOf } from '@starling/contract';
+import { isTimestamp, unixSecondsOf } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { isAbsence } from '@starling/monitor/core/findings/finding-kinds';
 import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { type Chart, explains, metricOf } from './machine-charts.ts';

@@ -1,4 +1,5 @@
-import type { Finding, MetricInfo } from '@starling/contract';
+import type { MetricInfo } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.ts';
 import { isEmptyFileSystem, legendOf, type PlotContent } from './chart-content.ts';

@@ -1,5 +1,6 @@
 /** Which charts the page of a machine has, and which findings each of them explains. */
-import { directions, type Finding, isOwnMetric, type MetricInfo, printable } from '@starling/contract';
+import { directions, isOwnMetric, type MetricInfo, printable } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { timeLeftIdOf } from '@starling/monitor/host/forecasts/share-kinds';
 import { isRatio, metricTitle } from './format.ts';
 import { drawnMetric, shownMetric } from './metric-choice.ts';

@@ -1,4 +1,4 @@
-import type { ExpectationInfo } from '@starling/contract';
+import type { ExpectationInfo } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { summaryOf, trendOf } from './machine-summary.ts';
 

@@ -1,5 +1,6 @@
 /** What the overview says about a machine besides its present values: its uptime, its ports and its trends. */
-import { type ExpectationInfo, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { ExpectationInfo } from '@starling/monitor/api';
 import { formatSpan } from './format.ts';
 import { plainOwnerOf } from '../monitor/domain/plain-words.ts';
 

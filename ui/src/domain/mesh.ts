@@ -1,13 +1,7 @@
 /** The network as the graph shows it: the machines by place, the sides of a partition, and the known connections. */
-import {
-  compareNames,
-  type Disagreement,
-  groupBy,
-  type NetworkResponse,
-  type Peer,
-  printable,
-  type TcpReason,
-} from '@starling/contract';
+import { compareNames, groupBy, type Peer, printable, type TcpReason } from '@starling/contract';
+import type { MonitorDisagreement } from '@starling/monitor/api';
+import type { NetworkResponse } from '@starling/monitor/api';
 import { placeNamesOf } from '@starling/monitor/members/links/attachment';
 import { formatQuantity } from './format.ts';
 import type { NetworkView, ShownNode } from './network-view.ts';
@@ -20,7 +14,7 @@ export interface MeshInput {
   readonly reports: readonly { readonly id: string; readonly peers: readonly Peer[] }[];
   /** What all nodes gossip about their links. Null if the shown node judges no links: each connection's loss then counts. */
   readonly gossiped: Pick<NetworkResponse, 'nodes' | 'zones' | 'badLinks'> | null;
-  readonly sides: NonNullable<Disagreement['sides']>;
+  readonly sides: NonNullable<MonitorDisagreement['sides']>;
   /** The places as they were last shown. A branch whose machines no longer report then keeps its position. */
   readonly formerPlaces?: readonly MeshPlace[] | undefined;
 }

@@ -1,17 +1,8 @@
 /** The network as one node sees it, built from the messages of the stream. Views are immutable. */
 import { distinctName, qualifiedNameOf } from '@starling/contract';
-import type {
-  Agreement,
-  AsOf,
-  ChangesMessage,
-  Finding,
-  MetricInfo,
-  NodesResponse,
-  NodeSummary,
-  Peer,
-  SnapshotMessage,
-  StreamedNode,
-} from '@starling/contract';
+import type { Agreement, AsOf, MetricInfo, NodeSummary, Peer, StreamedNode } from '@starling/contract';
+import type { MonitorChangesMessage, MonitorNodesResponse, MonitorSnapshotMessage } from '@starling/monitor/api';
+import type { Finding } from '@starling/monitor/api';
 import { updateRejectionTimes, type RejectionTimes } from './rejections.ts';
 
 /** A node with its newest record. `values` has the main metrics only. */
@@ -64,7 +55,7 @@ export const maxPeers = 256;
 
 /** @param before the previous view, perhaps of another node; null for the first one */
 export function viewOfSnapshot(
-  message: SnapshotMessage,
+  message: MonitorSnapshotMessage,
   readAtMs: number,
   before: NetworkView | null = null,
 ): NetworkView {
@@ -94,7 +85,7 @@ export function viewOfSnapshot(
 
 /** The network at a past moment (page clock). Of connections, routes and refused records, nodes remember nothing. */
 export function viewOfPast(
-  { asOf, agreement, nodes, ...answer }: NodesResponse,
+  { asOf, agreement, nodes, ...answer }: MonitorNodesResponse,
   atMs: number,
   newest: NetworkView,
 ): NetworkView {
@@ -113,7 +104,7 @@ type KnownBefore = Pick<NetworkView, 'metrics' | 'ids' | 'nodes' | 'readAtMs'>;
 
 /** Joins each record of the message with the node that it belongs to. */
 function* nodesOf(
-  { asOf, nodes, records }: SnapshotMessage | ChangesMessage,
+  { asOf, nodes, records }: MonitorSnapshotMessage | MonitorChangesMessage,
   known: KnownBefore,
 ): Generator<[string, KnownNode]> {
   const changed = new Map(nodes.map(({ number, ...node }) => [number, node]));
@@ -171,7 +162,11 @@ export function cutOffSinceMs({ asOf, readAtMs }: NetworkView): number | null {
 }
 
 /** Null when the changes do not apply to this view: another session, an old sequence number, or too many nodes. */
-export function viewWithChanges(view: NetworkView, message: ChangesMessage, readAtMs: number): NetworkView | null {
+export function viewWithChanges(
+  view: NetworkView,
+  message: MonitorChangesMessage,
+  readAtMs: number,
+): NetworkView | null {
   if (message.session !== view.session || message.sequence < view.sequence) return null;
   const nodes = new Map(view.nodes);
   for (const id of message.forgotten) nodes.delete(id);
@@ -200,7 +195,7 @@ export function viewWithChanges(view: NetworkView, message: ChangesMessage, read
 
 function withFindings(
   known: readonly Finding[],
-  { findings = [], endedFindings = [] }: Pick<ChangesMessage, 'findings' | 'endedFindings'>,
+  { findings = [], endedFindings = [] }: Pick<MonitorChangesMessage, 'findings' | 'endedFindings'>,
 ): readonly Finding[] {
   if (findings.length + endedFindings.length === 0) return known;
   const byKey = new Map([...known, ...findings].map((finding) => [finding.key, finding]));

@@ -1,5 +1,6 @@
 /** Searches and sorts the nodes for the table. */
-import { compareNames, type Finding } from '@starling/contract';
+import { compareNames } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { nameOf, type KnownNode, type Measured, type NetworkView } from './network-view.ts';
 import { stateText } from './node-state.ts';
 import { type Vitals, vitalNames, vitalsOf } from './vitals.ts';

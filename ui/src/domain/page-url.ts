@@ -1,5 +1,5 @@
 /** The state of the page in the query of its URL, so that a link shows the same view. */
-import { parseIncidentId } from '@starling/contract';
+import { parseIncidentId } from '@starling/monitor/api';
 import { defaultSort, isSortColumn, type Sort } from './node-rows.ts';
 import { type ChartRange, chartRangeNames } from './series.ts';
 import { type TimeSpan, timeSpanNames } from './time-axis.ts';

@@ -1,4 +1,5 @@
-import type { Change, ListedSeriesMetric, SeriesResponse } from '@starling/contract';
+import type { ListedSeriesMetric, SeriesResponse } from '@starling/contract';
+import type { Change } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { changesOfChart } from '../monitor/domain/chart-changes.ts';
 import { chartsOf } from './machine-charts.ts';

@@ -1,4 +1,5 @@
-import type { Finding, TimelineEvent } from '@starling/contract';
+import type { TimelineEvent } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.ts';
 import { type DatedIncident, withPresentFindings } from '../monitor/domain/logged-incidents.ts';

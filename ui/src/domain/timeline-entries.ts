@@ -2,7 +2,8 @@
  * What happened in the network, as an operator tells it. Problems come from the incident log, and everything else from the
  * events. Incidents of one cause, or events of one type, are one entry if they follow each other closely.
  */
-import { describeFinding, printable, type TimelineEvent, titleOf } from '@starling/contract';
+import { printable, type TimelineEvent } from '@starling/contract';
+import { describeFinding, titleOf } from '@starling/monitor/api';
 import { formatCount } from './format.ts';
 import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { type DatedEvent, eventSeverity, type Severity, severityRank } from './timeline.ts';

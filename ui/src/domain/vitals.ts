@@ -1,5 +1,6 @@
 /** The three values that compare machines at a glance. */
-import { type Finding, isProgram, isReplica } from '@starling/contract';
+import { isProgram, isReplica } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { KnownNode } from './network-view.ts';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */

@@ -1,6 +1,6 @@
 /** The ports and the trends of all machines of a small network, for the rows of the table. */
 import { computed, type ComputedRef } from 'vue';
-import type { ExpectationInfo } from '@starling/contract';
+import type { ExpectationInfo } from '@starling/monitor/api';
 import { fetchExpectations } from '../monitor/api/expectations.ts';
 import { fetchHistory, isNotFound } from '../api/rest.ts';
 import { type Trend, trendOf } from '../domain/machine-summary.ts';

@@ -2,14 +2,14 @@
  * Feeds arbitrary messages to the network store. It must never throw, must keep its limits, and must show the network again
  * after the next valid snapshot.
  */
-import {
-  schemas,
-  type ChangesMessage,
-  type MetricInfo,
-  type SnapshotMessage,
-  type StreamMessage,
-} from '@starling/contract';
+import type { MetricInfo } from '@starling/contract';
 import type { Random } from '@starling/gossip';
+import {
+  type MonitorChangesMessage,
+  monitorSchemas,
+  type MonitorSnapshotMessage,
+  type MonitorStreamMessage,
+} from '@starling/monitor/api';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { pick as pickFrom } from '../../../services/gossip/src/state/random.ts';
 import { fuzzRandom, mutate, runCount } from '../../../test/protocol/fuzz/mutation.ts';
@@ -70,9 +70,9 @@ function validNodes(random: Random): ShownNode[] {
 
 const validSnapshot = (
   random: Random,
-  fields: Partial<SnapshotMessage> = {},
+  fields: Partial<MonitorSnapshotMessage> = {},
   nodes = validNodes(random),
-): SnapshotMessage =>
+): MonitorSnapshotMessage =>
   snapshotOf(nodes, {
     metrics,
     peers: [peerOf(1), peerOf(2, { roundTripSeconds: null, lossRatio: 0.5, push: 'lazy' })],
@@ -81,7 +81,7 @@ const validSnapshot = (
     ...fields,
   });
 
-const validChanges = (random: Random, fields: Parameters<typeof changesOf>[0] = {}): ChangesMessage =>
+const validChanges = (random: Random, fields: Parameters<typeof changesOf>[0] = {}): MonitorChangesMessage =>
   changesOf({
     sequence: 6 + below(random, 100),
     nodes: validNodes(random).filter(() => random() < 0.5),
@@ -90,7 +90,7 @@ const validChanges = (random: Random, fields: Parameters<typeof changesOf>[0] = 
     ...fields,
   });
 
-function validMessage(random: Random): StreamMessage {
+function validMessage(random: Random): MonitorStreamMessage {
   const kind = random();
   if (kind < 0.3) return validSnapshot(random);
   if (kind < 0.8) return validChanges(random);
@@ -130,7 +130,7 @@ const strange: readonly unknown[] = [
 ];
 
 /** Replaces, removes, repeats or moves values anywhere in the message. */
-function distort(random: Random, message: StreamMessage): unknown {
+function distort(random: Random, message: MonitorStreamMessage): unknown {
   const copy = structuredClone(message) as unknown;
   for (let i = below(random, 3); i >= 0; i--) {
     const places = placesOf(copy);
@@ -239,7 +239,7 @@ function expectWithinBounds(): void {
   for (const { text, fromMs, untilMs } of network.entries.value)
     expect(`${text} ${formatTimeOfDay(fromMs)} ${formatTimeOfDay(untilMs ?? nowMs)}`).not.toMatch(/NaN|undefined/);
   expect(network.status.value.detail ?? '').not.toMatch(/NaN|undefined/);
-  expect(network.targets.value.length).toBeLessThanOrEqual(schemas.gatewayStatus.properties.targets.maxItems);
+  expect(network.targets.value.length).toBeLessThanOrEqual(monitorSchemas.gatewayStatus.properties.targets.maxItems);
   if (view === null) return;
   expect(view.nodes.size).toBeLessThanOrEqual(maxNodes);
   expect(view.peers.length).toBeLessThanOrEqual(maxPeers);
@@ -339,13 +339,13 @@ function lenient(schema: unknown): unknown {
   );
 }
 
-it('accepts only messages that a second validator of the same schemas accepts', () => {
+it('accepts only messages that a second validator of the same monitorSchemas accepts', () => {
   const random = fuzzRandom(43);
   const lenientSchemas: Readonly<Record<string, unknown>> = {
-    snapshot: lenient(schemas.snapshotMessage),
-    changes: lenient(schemas.changesMessage),
-    upstream: lenient(schemas.upstreamMessage),
-    targets: lenient(schemas.targetsMessage),
+    snapshot: lenient(monitorSchemas.snapshotMessage),
+    changes: lenient(monitorSchemas.changesMessage),
+    upstream: lenient(monitorSchemas.upstreamMessage),
+    targets: lenient(monitorSchemas.targetsMessage),
   };
   let taken = 0;
   for (let i = 0; i < runCount(200); i++) {

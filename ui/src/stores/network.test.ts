@@ -1,4 +1,5 @@
-import { headlineOf, schemas } from '@starling/contract';
+import { schemas } from '@starling/contract';
+import { headlineOf } from '@starling/monitor/api';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { findingOf } from '../../../test/support/findings.ts';
 import type { ShownNode } from '../domain/network-view.ts';

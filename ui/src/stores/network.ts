@@ -15,10 +15,17 @@ import {
   type Ref,
   type ShallowRef,
 } from 'vue';
-import { type Finding, findingsOwnedBy, groupByEach, nounOfMembers, sortFindings } from '@starling/contract';
+import { groupByEach, nounOfMembers } from '@starling/contract';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { withOtherSides } from '@starling/monitor/members/links/other-sides';
-import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
+import type { Fallback, GatewayStatus, UpstreamStatus } from '@starling/contract';
+import {
+  type Finding,
+  findingsOwnedBy,
+  type MonitorDisagreement,
+  type MonitorStreamMessage,
+  sortFindings,
+} from '@starling/monitor/api';
 import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.ts';
 import { openStream, type Stream } from '../api/stream.ts';
 import { attentionOf, type AttentionItem } from '../monitor/domain/attention.ts';
@@ -90,7 +97,7 @@ export interface Network extends ColourMetric {
   /** Why another node than the designated one is shown; null while that one is, or another was chosen. */
   readonly fallback: Readonly<ShallowRef<Fallback | null>>;
   /** Null while the targets have the same view. */
-  readonly disagreement: Readonly<ShallowRef<Disagreement | null>>;
+  readonly disagreement: Readonly<ShallowRef<MonitorDisagreement | null>>;
   readonly showViewOf: (target: string) => void;
   /** Ids of the nodes that match the search. */
   readonly matches: ComputedRef<ReadonlySet<string>>;
@@ -140,7 +147,7 @@ function useStream() {
   const gateway = shallowRef<GatewayStatus | null>(null);
   const upstream = shallowRef<UpstreamStatus | null>(null);
   const fallback = shallowRef<Fallback | null>(null);
-  const disagreement = shallowRef<Disagreement | null>(null);
+  const disagreement = shallowRef<MonitorDisagreement | null>(null);
   const streamState = shallowRef<StreamState>('connecting');
   /** Why the last request to the gateway failed; null if the gateway answered it. */
   const gatewayError = shallowRef<string | null>(null);
@@ -156,7 +163,7 @@ function useStream() {
   };
 
   /** Returns the position from which the stream can resume; null when the message does not apply. */
-  const handleMessage = (message: StreamMessage): string | null => {
+  const handleMessage = (message: MonitorStreamMessage): string | null => {
     const readAtMs = pageTimeMs();
     if (message.type === 'upstream') {
       upstream.value = message.upstream;

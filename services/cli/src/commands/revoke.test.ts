@@ -2,8 +2,9 @@ import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { paths, schemas } from '@starling/contract';
+import { paths } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
+import { monitorPaths, monitorSchemas } from '@starling/monitor/api';
 import { revocationsIn, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { serveForTest } from '../../../../test/support/receiver-imitations.ts';
@@ -28,11 +29,11 @@ async function setUp() {
   const entries = new Map<string, ReplicatedEntry>();
   const answers = new Map<string, unknown>();
   const list = (...ids: string[]) => {
-    const node = exampleOf(schemas.nodesResponse.properties.nodes.items) as object;
+    const node = exampleOf(monitorSchemas.nodesResponse.properties.nodes.items) as object;
     const nodes = ids.map((id) => ({ ...node, id, name: 'web-3' }));
-    answers.set(paths.nodes, { ...(exampleOf(schemas.nodesResponse) as object), nodes });
+    answers.set(paths.nodes, { ...(exampleOf(monitorSchemas.nodesResponse) as object), nodes });
   };
-  const mute = (...silences: object[]) => answers.set(paths.silences, { asOf, silences });
+  const mute = (...silences: object[]) => answers.set(monitorPaths.silences, { asOf, silences });
   list();
   mute();
   const url = await serveForTest((request, response) => {
@@ -141,7 +142,7 @@ describe('The command revoke', () => {
     const { invite, revoke, signed, list, answers } = await setUp();
     const key = await invite();
     list(stolen);
-    answers.delete(paths.silences);
+    answers.delete(monitorPaths.silences);
     const { output } = await revoke('web-3');
     expect(output).toContain('Cannot read the silences');
     expect(signed()).toMatchObject([{ node: null, key }]);

@@ -5,7 +5,8 @@
 import type { X509Certificate } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type PolicyResponse, soleUriOf } from '@starling/contract';
+import { soleUriOf } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 import { policyKind } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';

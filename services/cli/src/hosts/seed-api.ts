@@ -1,6 +1,7 @@
 /** Asks the API of a seed from the operator's computer, where no gateway is connected. */
-import { type Answers, apiRoutes, compileValidator } from '@starling/contract';
+import { compileValidator } from '@starling/contract';
 import { formatSpiffeId } from '@starling/gossip/format';
+import { type MonitorAnswers, monitorRoutes } from '@starling/monitor/api';
 import { readRoots } from '@starling/runtime/certificates';
 import { makeLeaf } from '@starling/network/issuance';
 import { readRoot } from '../authority/authority.ts';
@@ -10,7 +11,7 @@ import { requestMember } from './member-request.ts';
 import type { OperatorFolder } from './operator-folder.ts';
 
 /** Requests a route that has no parameters. */
-export type Ask = <Id extends 'listNodes' | 'listReceivers'>(operationId: Id) => Promise<Answers[Id]>;
+export type Ask = <Id extends 'listNodes' | 'listReceivers'>(operationId: Id) => Promise<MonitorAnswers[Id]>;
 
 /** A firewall may drop the request, and the command then waits this long. */
 const timeoutMs = 5_000;
@@ -32,7 +33,7 @@ export async function openSeedApis(folder: OperatorFolder, urls: readonly string
   const ca = [root.certificate.toString('pem'), ...certificates.map(({ x509 }) => x509.toString())];
   const tls = { key, cert: leaf.toString('pem'), ca };
   return urls.map((url): Ask => async (operationId) => {
-    const { path, response } = apiRoutes[operationId];
+    const { path, response } = monitorRoutes[operationId];
     const request = { method: 'GET', signal: AbortSignal.timeout(timeoutMs) };
     const answer: unknown = await (await requestMember(`${url}${path}`, request, tls)).json();
     if (!compileValidator(response)(answer)) throw new Error(`${url}${path} has not given the expected answer.`);

@@ -1,4 +1,4 @@
-import type { Finding, GraphResponse } from '@starling/contract';
+import type { Finding, GraphResponse } from '@starling/monitor/api';
 import { expect, it, vi } from 'vitest';
 import { formatStatusOfOne, printStatusOfOne, statusOfOne } from './status-of-one.ts';
 

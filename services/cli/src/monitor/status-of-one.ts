@@ -1,23 +1,18 @@
 /** `starling status NAME`: what is wrong with one machine or service, who needs it, and what it needs. */
+import { findNodes, isProgram, listOf, printable, printableJson, stateText } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
 import {
   describeOpening,
   describeQuietReason,
   explainQuiet,
   type Finding,
-  findNodes,
   type GraphResponse,
-  isProgram,
   linesOfRow,
-  listOf,
-  type NodesResponse,
   partsOfServices,
-  printable,
-  printableJson,
   rowsOfIncident,
   type ServicesResponse,
   type ServiceStatus,
-  stateText,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
 import type { ApiClient } from '../api-client.ts';
 import { UnknownPathError } from '../gateway-client.ts';
@@ -59,7 +54,7 @@ const serviceTypes: readonly string[] = ['check', 'job', 'unit', 'workload'];
 /** Returns the exit code. */
 export async function printStatusOfOne(
   { api, name, all, json }: StatusRequest,
-  answer: NodesResponse,
+  answer: MonitorNodesResponse,
   findings: readonly Finding[],
 ): Promise<number> {
   const members = findNodes(answer.nodes, name);

@@ -1,4 +1,4 @@
-import { type Finding, findingsOwnedBy, type WorkloadsResponse } from '@starling/contract';
+import { type Finding, findingsOwnedBy, type WorkloadsResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.ts';
 import type { ApiClient } from '../api-client.ts';

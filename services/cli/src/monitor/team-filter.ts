@@ -1,6 +1,7 @@
 /** The flags with which a command shows only what concerns one team of a Kubernetes cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { allWorkloadsOf, type OwnerFilter, printable, type WorkloadsResponse } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { allWorkloadsOf, type OwnerFilter, type WorkloadsResponse } from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
 import type { ApiClient } from '../api-client.ts';
 import { CommandError, UsageError } from '../usage.ts';

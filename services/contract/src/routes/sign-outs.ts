@@ -26,5 +26,6 @@ export const addSignOut = {
   summary: 'Store the end of a session. A gateway sends this request for `DELETE /v1/session`',
   query: { session, expires },
   required: ['session', 'expires'],
+  savedFiles: ['sign-outs.json'],
   response: signOutsResponse,
 } as const satisfies ApiRoute;

@@ -1,6 +1,5 @@
 /** JSON Schemas of what the gateway itself sends. */
 import { object } from '../object-schema.ts';
-import { finding } from './finding.ts';
 import { nodeId } from './node.ts';
 import { peer } from './peers.ts';
 
@@ -89,12 +88,6 @@ export const disagreement = object(
           type: 'array',
           items: nodeId,
           description: 'The nodes that report on this side, but not on all sides',
-        },
-        findings: {
-          type: 'array',
-          items: finding,
-          maxItems: 1_000,
-          description: 'The worst findings of this side about nodes that do not report on all sides',
         },
       }),
       description:

@@ -1,6 +1,5 @@
 /** The network, as the answering node sees it. */
 import { object } from '../object-schema.ts';
-import { findingList } from './finding.ts';
 import { metricDefinitions, metricInfo, node, nodeDetail, nodeId } from './node.ts';
 
 export const asOf = {
@@ -98,13 +97,10 @@ export const nodesResponse = object(
     agreement,
     metrics: metricDefinitions,
     nodes: { type: 'array', items: node },
-    findings: findingList,
     keys,
   },
-  ['findings', 'keys'],
+  ['keys'],
 );
-
-export const findingsResponse = object({ asOf, findings: findingList });
 
 export const nodeResponse = object({ asOf, metrics: metricDefinitions, node: nodeDetail });
 

@@ -1,6 +1,5 @@
 /** The messages that a node sends on its stream. */
 import { object } from '../object-schema.ts';
-import { findingList } from './finding.ts';
 import { timelineEvent } from './history.ts';
 import { agreement, asOf, rejectionCounts } from './network.ts';
 import { metricDefinitions, nodeId, nodeState, optionalNodeProperties } from './node.ts';
@@ -54,46 +53,33 @@ export const streamedRecords = object(
 );
 
 /** First message of a stream. Sent again when a client is too far behind to catch up by changes. */
-export const snapshotMessage = object(
-  {
-    type: { const: 'snapshot' },
-    ...frame,
-    cluster: { type: 'string' },
-    sampleIntervalSeconds: { type: 'number' },
-    agreement,
-    metrics: metricDefinitions,
-    nodes: { type: 'array', items: streamedNode },
-    records: streamedRecords,
-    peers: { type: 'array', items: peer },
-    events: { type: 'array', items: timelineEvent, description: 'Recent events, oldest first' },
-    refused: rejectionCounts,
-    findings: findingList,
-  },
-  ['findings'],
-);
+export const snapshotMessage = object({
+  type: { const: 'snapshot' },
+  ...frame,
+  cluster: { type: 'string' },
+  sampleIntervalSeconds: { type: 'number' },
+  agreement,
+  metrics: metricDefinitions,
+  nodes: { type: 'array', items: streamedNode },
+  records: streamedRecords,
+  peers: { type: 'array', items: peer },
+  events: { type: 'array', items: timelineEvent, description: 'Recent events, oldest first' },
+  refused: rejectionCounts,
+});
 
 /** What changed since the previous message, with only the latest state of each node. Sent at most a few times per second. */
-export const changesMessage = object(
-  {
-    type: { const: 'changes' },
-    ...frame,
-    agreement,
-    metrics: { ...metricDefinitions, description: 'Definitions of metrics, at least those that are new' },
-    nodes: { type: 'array', items: streamedNode, description: 'Nodes of which more than the newest record changed' },
-    records: streamedRecords,
-    forgotten: { type: 'array', items: nodeId },
-    peers: {
-      anyOf: [{ type: 'array', items: peer }, { type: 'null' }],
-      description: 'All peers, or null if nothing about them changed',
-    },
-    events: { type: 'array', items: timelineEvent },
-    refused: { anyOf: [rejectionCounts, { type: 'null' }], description: 'Null if unchanged' },
-    findings: { ...findingList, description: 'Findings that are new or changed; absent if there are none' },
-    endedFindings: {
-      type: 'array',
-      items: { type: 'string' },
-      description: 'Keys of the findings that are gone; absent if there are none',
-    },
+export const changesMessage = object({
+  type: { const: 'changes' },
+  ...frame,
+  agreement,
+  metrics: { ...metricDefinitions, description: 'Definitions of metrics, at least those that are new' },
+  nodes: { type: 'array', items: streamedNode, description: 'Nodes of which more than the newest record changed' },
+  records: streamedRecords,
+  forgotten: { type: 'array', items: nodeId },
+  peers: {
+    anyOf: [{ type: 'array', items: peer }, { type: 'null' }],
+    description: 'All peers, or null if nothing about them changed',
   },
-  ['findings', 'endedFindings'],
-);
+  events: { type: 'array', items: timelineEvent },
+  refused: { anyOf: [rejectionCounts, { type: 'null' }], description: 'Null if unchanged' },
+});

@@ -2,7 +2,7 @@
  * Finds the unit, program or user that owns a listening port. On recent kernels, `ss` shows a socket's cgroup to
  * everybody, but its program only to root and to the socket's owner. The socket's user id is always known.
  */
-import { withProgramFirst } from '@starling/contract';
+import { withProgramFirst } from '@starling/monitor/api';
 import { PublishedPorts } from './container-names.ts';
 import type { ListedContainer } from './engine-api.ts';
 import type { Files } from '@starling/telemetry/machine/files';

@@ -2,7 +2,7 @@
  * Passes on how the readers of a machine have fared. A reader keeps what it knew when a read fails, which would pass for
  * health. So each reader also reports here, and the feature `expectations` makes blind spots of the reports.
  */
-import type { GapReasonName } from '@starling/contract';
+import type { GapReasonName } from '@starling/monitor/api';
 import { withoutAddresses } from './masked-addresses.ts';
 import { ReadError } from '@starling/telemetry/machine/errors';
 

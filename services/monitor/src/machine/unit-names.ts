@@ -1,5 +1,5 @@
 /** Tells from its name what a systemd unit is for, and removes addresses from the name. */
-import { decodeContainer, decodeUnit, withProgramFirst } from '@starling/contract';
+import { decodeContainer, decodeUnit, withProgramFirst } from '@starling/monitor/api';
 import { withoutAddresses } from './masked-addresses.ts';
 
 /**

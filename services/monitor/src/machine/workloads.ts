@@ -1,5 +1,5 @@
 /** Finds the control groups that stand for a pod, a container or a systemd service, and names them. */
-import { decodeContainer } from '@starling/contract';
+import { decodeContainer } from '@starling/monitor/api';
 import type { ContainerEngine } from './container-engine.ts';
 import { nameContainer } from './container-names.ts';
 import { orUnknown } from '@starling/telemetry/machine/errors';

@@ -1,6 +1,7 @@
 /** The routes that every node serves with code of the monitor. A node with telemetry only loads this file on demand. */
-import { dayMs, type NodesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
+import { dayMs, ProblemError } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import type { MonitorNodesResponse, MonitorRouteHandlers } from '@starling/monitor/api';
 import type { LoggedIncident } from '../core/incidents/incident.ts';
 import { networkEvents } from '../network-incidents.ts';
 import { pastFindings } from '../past-findings.ts';
@@ -15,7 +16,7 @@ export function commonHandlers(
   view: NetworkReader,
   logged: () => readonly LoggedIncident[],
   clock: { now(): Now },
-): PlugInHandlers {
+): Omit<PlugInHandlers, 'nodesAt'> & { readonly nodesAt: (at: string) => Promise<MonitorNodesResponse> } {
   return {
     nodesAt: (at) => nodesAt(view, logged(), at, clock.now().wallMs),
     listEvents: async ({ query: { from = '7d', node, all } }) => {
@@ -36,7 +37,7 @@ async function nodesAt(
   incidents: readonly LoggedIncident[],
   at: string,
   nowMs: number,
-): Promise<NodesResponse> {
+): Promise<MonitorNodesResponse> {
   const atMs = readQueryTime('at', at, { nowMs, maxAgeMs: dayMs });
   const nodes = await view.nodesAt(atMs);
   const counts = { alive: 0, suspect: 0, failed: 0, left: 0 };
@@ -63,7 +64,7 @@ function decodedRecord(
   view: NetworkReader,
   id: string,
   kindName: string,
-): ReturnType<RouteHandlers['getDecodedRecord']> {
+): ReturnType<MonitorRouteHandlers['getDecodedRecord']> {
   const kind = recordKinds.find(({ name }) => name === kindName);
   if (kind === undefined)
     throw new ProblemError('unknown-kind', `The kinds are: ${recordKinds.map(({ name }) => name).join(', ')}.`);

@@ -1,4 +1,4 @@
-import { headlineOf } from '@starling/contract';
+import { headlineOf } from '@starling/monitor/api';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
 import type { Finder } from '../core/findings/finder.ts';
 import type { Findings } from '../core/findings/findings.ts';
@@ -7,6 +7,7 @@ import { createMonitorView, findingsOfView } from '../../../../test/support/moni
 import { other, self, third, type ViewFixture } from '../../../../test/support/network-view.ts';
 import { FindingChanges } from '../../../node/src/api/finding-changes.ts';
 import { networkExposition } from '@starling/telemetry/prometheus/network-exposition';
+import { seriesOfFindings } from '../prometheus/finding-series.ts';
 
 const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };
 const full: Condition = {
@@ -120,7 +121,7 @@ it('a stream repeats only the findings that began, changed or ended', () => {
 
 it('Prometheus gets a series for each finding that stays the same while its value changes', () => {
   const series = () =>
-    [...networkExposition(view, { findings: findings.current() })].filter((line) =>
+    [...networkExposition(view, seriesOfFindings({ findings: findings.current() }))].filter((line) =>
       line.startsWith('starling_finding{'),
     );
   const expected = [
@@ -147,6 +148,6 @@ it('Prometheus gets one label for a cause and its victim, and their roles', () =
   ];
   report([]);
   findings.add({ findings: () => drafts });
-  const text = [...networkExposition(view, { findings: findings.current() })].join('');
+  const text = [...networkExposition(view, seriesOfFindings({ findings: findings.current() }))].join('');
   expect(text).toMatch(/"filesystem-full".*,incident="(\w{8})",role="cause"} 1\n.*,incident="\1",role="affected"} 1/);
 });

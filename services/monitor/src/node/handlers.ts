@@ -1,6 +1,6 @@
 /** The routes of a full node that need the monitor, apart from the routes that single features serve. */
-import type { RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import type { RunningMode } from '@starling/telemetry/feature/plug-in';
 import { commonHandlers } from './common-handlers.ts';
 import { incidentHandlers, type IncidentsReader } from './incident-handlers.ts';
@@ -10,7 +10,7 @@ import { summaryHandlers } from './summary-handlers.ts';
 export function monitorHandlers(
   findings: IncidentsReader,
   clock: { now(): Now },
-  features: Partial<RouteHandlers> = {},
+  features: Partial<MonitorRouteHandlers> = {},
 ): RunningMode['plugInHandlers'] {
   return (view) => ({
     ...commonHandlers(view, () => findings.incidents(), clock),

@@ -1,17 +1,19 @@
 /** The present findings, and the incidents that this node has logged or that are in the signed histories of the nodes. */
+import { ProblemError } from '@starling/contract';
+import type { Now } from '@starling/gossip';
 import {
+  type Finding,
   type IncidentResponse,
   type IncidentsResponse,
-  ProblemError,
-  type RouteHandlers,
+  type MonitorRouteHandlers,
   type WholeIncident,
   wholeIncidentsOf,
-} from '@starling/contract';
-import type { Now } from '@starling/gossip';
+} from '@starling/monitor/api';
+import type { FindingsReader } from '@starling/telemetry/feature/plug-in';
 import { kindOf } from '../core/findings/finding-kinds.ts';
 import { describeIncident, endOf, findIncident, type LoggedIncident } from '../core/incidents/incident.ts';
 import { networkIncidents } from '../network-incidents.ts';
-import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import { throwUnknownNode } from '@starling/telemetry/view/route-parts';
 import { readQueryTime } from '@starling/telemetry/history/query-time';
 
@@ -19,18 +21,20 @@ import { readQueryTime } from '@starling/telemetry/history/query-time';
 const maxIncidents = 5_000;
 const maxVictims = 1_000;
 
-export interface IncidentsReader extends FindingsReader {
+export interface IncidentsReader extends FindingsReader<Finding> {
+  /** The problems that absent nodes had last. They are not among the current findings. */
+  lastKnown(): readonly Finding[];
   /** The incidents that this node has seen, including the incidents that are still open. */
   incidents(): readonly LoggedIncident[];
 }
 
-type Query = Parameters<RouteHandlers['listIncidents']>[0]['query'];
+type Query = Parameters<MonitorRouteHandlers['listIncidents']>[0]['query'];
 
 export function incidentHandlers(
   view: NetworkReader,
   findings: IncidentsReader,
   clock: { now(): Now },
-): Pick<RouteHandlers, 'listFindings' | 'listIncidents' | 'listWholeIncidents' | 'getIncident'> {
+): Pick<MonitorRouteHandlers, 'listFindings' | 'listIncidents' | 'listWholeIncidents' | 'getIncident'> {
   const list = async ({ from = '31d', node, cause, open }: Query): Promise<IncidentsResponse> => {
     const fromMs = readQueryTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: Number.POSITIVE_INFINITY });
     const logged = findings.incidents();

@@ -1,4 +1,5 @@
-import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starling/contract';
+import type { EventsResponse } from '@starling/contract';
+import { type IncidentsResponse, monitorRoutes } from '@starling/monitor/api';
 import type { FindingDraft } from '../core/findings/finder.ts';
 import { expect, it } from 'vitest';
 import { contractError } from '../../../../test/support/contract-check.ts';
@@ -76,7 +77,7 @@ it('a new feature gets its past without any code, although nobody looked and the
   expect((await node.events()).map(({ text }) => text)).toEqual(texts);
   const answer = await node.list();
   expect(answer.incidents).toMatchObject([{ durationSeconds: 120, outcome: 'resolved', source: 'observed' }]);
-  expect(contractError(apiRoutes.listIncidents.response, answer)).toBeNull();
+  expect(contractError(monitorRoutes.listIncidents.response, answer)).toBeNull();
 });
 
 it.each([
@@ -106,7 +107,7 @@ it('an incident with a victim is found by the id of either finding, with its cau
     const answer = await handlers.getIncident({ params: { id }, query: {} });
     const whole = { cause: { finding: { cause: disk.cause } }, affected: [{ finding: { cause: reboot.cause } }] };
     expect(answer).toMatchObject({ incident: { id }, whole });
-    expect(contractError(apiRoutes.getIncident.response, answer)).toBeNull();
+    expect(contractError(monitorRoutes.getIncident.response, answer)).toBeNull();
   }
 });
 

@@ -3,6 +3,7 @@ import { openReceiverClient } from '../alerting/notifications/receiver-client.ts
 import { Findings } from '../core/findings/findings.ts';
 import { type Machine, openMachine } from '../machine/machine.ts';
 import { openSystemProbes } from '../platform/probes/system-probes.ts';
+import { findingExporter } from '../prometheus/finding-series.ts';
 import { recordKinds } from '../record-kind-list.ts';
 import { nodeFeatures } from '../node-features.ts';
 import { probeSettings } from '../platform/probes/settings.ts';
@@ -50,6 +51,7 @@ export function monitorMode(resources: MonitorResources): NodeMode {
       return {
         ...offers,
         findings,
+        findingExporter: findingExporter(findings, view, base.identity.nodeId),
         plugInHandlers: monitorHandlers(findings, clock, features.handlers),
         onEvent: (event, now) => {
           if (event.type === 'views-compared') incidents.tick(now);

@@ -1,5 +1,5 @@
 /** Collects the sources of the list of services from the features, and answers `GET /v1/services/status`. */
-import type { RouteHandlers } from '@starling/contract';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import { parseSubject } from '../core/causes/subject.ts';
 import { finderViewOf } from '../core/findings/finder.ts';
 import type { Job } from '../service-drafts.ts';
@@ -11,8 +11,8 @@ import type { IncidentsReader } from './incident-handlers.ts';
 export function serviceHandlers(
   view: NetworkReader,
   findings: IncidentsReader,
-  { getGraph, listChecks, listHostServices, listWorkloads }: Partial<RouteHandlers>,
-): Partial<Pick<RouteHandlers, 'listServices'>> {
+  { getGraph, listChecks, listHostServices, listWorkloads }: Partial<MonitorRouteHandlers>,
+): Partial<Pick<MonitorRouteHandlers, 'listServices'>> {
   if (!getGraph || !listChecks || !listHostServices || !listWorkloads) return {};
   return {
     listServices: async ({ query }) => {

@@ -1,20 +1,15 @@
 /** Answers "what happened last night?" with one list of incidents, changes, machines that came or went, and gaps in the data. */
+import { dayMs, groupBy, listOf, printable, ProblemError, type TimelineEvent } from '@starling/contract';
+import type { Now } from '@starling/gossip';
 import {
   type Change,
-  dayMs,
-  groupBy,
-  listOf,
+  type MonitorRouteHandlers,
   muteNameOf,
   ownerOfName,
-  printable,
-  ProblemError,
-  type RouteHandlers,
   type SummaryEntry,
-  type TimelineEvent,
   type WholeIncident,
   wholeIncidentsOf,
-} from '@starling/contract';
-import type { Now } from '@starling/gossip';
+} from '@starling/monitor/api';
 import { kindOf } from '../core/findings/finding-kinds.ts';
 import { describeIncident } from '../core/incidents/incident.ts';
 import { incidentLimits } from '../core/incidents/incident-log.ts';
@@ -40,8 +35,8 @@ export function summaryHandlers(
   view: NetworkReader,
   findings: IncidentsReader,
   clock: { now(): Now },
-  listChanges: RouteHandlers['listChanges'] | undefined,
-): Pick<RouteHandlers, 'getSummary'> {
+  listChanges: MonitorRouteHandlers['listChanges'] | undefined,
+): Pick<MonitorRouteHandlers, 'getSummary'> {
   return {
     getSummary: async ({ query }) => {
       const nowMs = clock.now().wallMs;

@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { isEndingUnknown, isScaledToZeroIn, podFactsOf, portFaultOf } from './earlier-texts.ts';
 import { agreeOnReports } from './kubernetes/agreement.ts';

@@ -2,7 +2,7 @@
  * The only file that takes facts from the sentences in records. Where a record of this release carries its facts, the
  * functions here read its text only if these facts are absent, as in a stored bundle or incident of an earlier release.
  */
-import { describeFinding, type Facts, factsOf, type Finding, gapReasonOf } from '@starling/contract';
+import { describeFinding, type Facts, factsOf, type Finding, gapReasonOf } from '@starling/monitor/api';
 import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.ts';
 import { obstacles, type PodFacts } from './kubernetes/report-facts.ts';
 import {

@@ -2,8 +2,9 @@
  * The record in which the machine of a router publishes the real requests of its sites (PROTOCOL 4.22), and what other
  * features read from it. The record has only counts and declared names: no path, and no address of a visitor.
  */
-import { type CheckInfo, formatCount, formatMs, groupByEach, printable } from '@starling/contract';
+import { formatCount, formatMs, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { CheckInfo } from '@starling/monitor/api';
 import { kindNumbers } from '../manifest.ts';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.ts';
 import { codecOf, field } from '@starling/telemetry/records/fields';

@@ -2,19 +2,30 @@
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { apiRoutes, catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUriOf } from '@starling/contract';
+import {
+  type ApiDescription,
+  type ApiRoutes,
+  apiRoutes,
+  schemas,
+  catchingUpHeader,
+  healthCheckHeader,
+  paths,
+  ProblemError,
+  soleUriOf,
+} from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
-import { checkLoopbackHost, createHttpApp } from '@starling/http';
+import { addStreamRoute, checkLoopbackHost, createHttpApp, type HttpAppOptions } from '@starling/http';
+import { separateTurns } from '@starling/runtime';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { requireTrustedClient } from './client-identity.ts';
 import { maySeeConnections, withoutConnections } from './connection-privacy.ts';
 import type { Api, ApiOptions } from './api-types.ts';
 import { apiLimits } from './api-limits.ts';
 import { isExpiredOwner, mayBeExpiredOwner } from './expired-owner.ts';
-import { historyHandlers } from './history-handlers.ts';
-import { nodeHandlers } from './node-handlers.ts';
 import { addOpenApiRoute } from './openapi-route.ts';
-import { addRoutes, type Audience, rejectUnserved } from './routes.ts';
+import { routeHandlers } from './route-handlers.ts';
+import { addRoutes, type Handler, rejectWrites } from './routes.ts';
 import { secureContext } from './secure-context.ts';
 import { Streams } from './streams.ts';
 import { Writes } from './writes.ts';
@@ -23,17 +34,26 @@ export interface ApiServer extends Omit<Api, 'address'> {
   accept(socket: Socket): void;
 }
 
+/** What serves one group of clients. */
+interface Audience {
+  readonly handlerOf: (operationId: string) => Handler;
+  readonly streams: () => Streams;
+}
+
+const apiWithoutPlugIn: ApiDescription = { routes: apiRoutes, schemas, gatewayPaths: {}, tags: {} };
+
 /** The server does not listen: api.ts passes it the connections. */
 export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   const { cluster, version, clock, log } = options;
   const certificates = options.tls();
-  const httpApp = await createHttpApp({
+  const appOptions: HttpAppOptions = {
     limits: apiLimits,
     tls: certificates && { ...secureContext(certificates), handshakeTimeout: apiLimits.tlsHandshakeTimeoutMs },
     headers: {},
     unknownPathDetail: 'See /v1/openapi.json for the available paths.',
     log,
-  });
+  };
+  const httpApp = await createHttpApp(appOptions);
   const { app, connections } = httpApp;
   const isRevoked = (socket: Socket): boolean =>
     socket instanceof TLSSocket && options.revoked?.hasLeaf(socket.getPeerX509Certificate()?.raw) === true;
@@ -70,22 +90,13 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
       );
     else done();
   });
-  app.addHook('preHandler', async ({ method, routeOptions, raw }) => {
-    // The signature of the operator authorizes a revocation.
-    if (options.allowsActionsOfMembers !== true && method === 'POST' && routeOptions.url !== paths.revocations)
-      requireTrustedClient(raw.socket, options.tls()?.chainPem);
-  });
-  app.addHook('preHandler', (request, reply, done) => {
-    if (request.headers[healthCheckHeader] === undefined) options.onRead?.();
-    if (options.view.asOf().catchingUpSince !== undefined) void reply.header(catchingUpHeader, 'true');
-    done();
-  });
-  addOpenApiRoute(app, version);
+  const loadApi = async (): Promise<ApiDescription> =>
+    (await options.loadPlugInApi?.())?.apiDescription ?? apiWithoutPlugIn;
   const streams: Streams[] = [];
   const audienceFor = (view: NetworkReader): Audience => {
     let own: Streams | undefined;
     return {
-      handlers: routeHandlers({ ...options, view }),
+      handlerOf: routeHandlers({ ...options, view }),
       streams: () => {
         if (own === undefined)
           streams.push((own = new Streams(view, options.findings, cluster, clock, options.onRead)));
@@ -94,11 +105,36 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
     };
   };
   const [trusted, members] = [audienceFor(options.view), audienceFor(withoutConnections(options.view))];
-  addRoutes(httpApp, new Writes(options), ({ raw }) =>
+  const audienceOf = ({ raw }: FastifyRequest): Audience =>
     options.showsConnectionsToMembers === true || maySeeConnections(raw.socket, options.tls()?.chainPem)
       ? trusted
-      : members,
-  );
+      : members;
+  const writes = new Writes(options);
+  // A page sends many requests at once. In one turn, their handlers would together keep the gossip waiting.
+  const nextTurn = separateTurns();
+  const serve = (server: FastifyInstance, routes: ApiRoutes): void => {
+    addHandlerHooks(server, options);
+    addRoutes(server, routes, writes, async (operationId, request) => {
+      await nextTurn();
+      return audienceOf(request).handlerOf(operationId);
+    });
+  };
+  if (options.view.asOf().isTelemetryOnly === true) {
+    serve(app, apiRoutes);
+    // The routes of the plug-in are refused with a reason, but only a request for another path loads their table.
+    passOnUnknownPaths(app, async () => {
+      const { app: whole } = await createHttpApp({ ...appOptions, tls: null });
+      serve(whole, (await loadApi()).routes);
+      await whole.ready();
+      return whole.routing;
+    });
+  } else serve(app, (await loadApi()).routes);
+  addOpenApiRoute(app, version, loadApi);
+  addStreamRoute(httpApp, {
+    makeRoom: (request) => audienceOf(request).streams().makeRoom(),
+    accept: (socket, resume, request) => audienceOf(request).streams().accept(socket, resume),
+  });
+  for (const path of [paths.stream, paths.openapi]) rejectWrites(app, path);
   const countStreams = (): number => streams.reduce((sum, { size }) => sum + size, 0);
   const close = async () => {
     await Promise.all(streams.map((one) => one.close()));
@@ -140,28 +176,32 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   };
 }
 
-/** Returns the handlers of all routes: the node's own routes, and the routes of the monitor and of the features. */
-export function routeHandlers(options: ApiOptions): Audience['handlers'] {
-  const { view, clock } = options;
-  const { nodesAt = rejectUnserved, ...plugInHandlers } = options.plugInHandlers?.(view) ?? {};
-  return {
-    ...(view.asOf().isTelemetryOnly === true && telemetryOnlyRefusals(view)),
-    ...plugInHandlers,
-    ...nodeHandlers(options, nodesAt),
-    ...historyHandlers(view, clock),
-    ...options.handlers,
-  };
+function addHandlerHooks(app: FastifyInstance, options: ApiOptions): void {
+  app.addHook('preHandler', async ({ method, routeOptions, raw }) => {
+    // The signature of the operator authorizes a revocation.
+    if (options.allowsActionsOfMembers !== true && method === 'POST' && routeOptions.url !== paths.revocations)
+      requireTrustedClient(raw.socket, options.tls()?.chainPem);
+  });
+  app.addHook('preHandler', (request, reply, done) => {
+    if (request.headers[healthCheckHeader] === undefined) options.onRead?.();
+    if (options.view.asOf().catchingUpSince !== undefined) void reply.header(catchingUpHeader, 'true');
+    done();
+  });
 }
 
-/** Returns a refusal for every route. The handlers that the node has replace their refusals. */
-function telemetryOnlyRefusals(view: NetworkReader): Audience['handlers'] {
-  const refuse = (): never => {
-    throw new ProblemError(
-      'telemetry-only',
-      `${view.asOf().name} runs with STARLING_TELEMETRY_ONLY=true, and this request needs the monitor of a full node.`,
-    );
-  };
-  return Object.fromEntries(Object.keys(apiRoutes).map((operationId) => [operationId, refuse]));
+/**
+ * A running Fastify app takes no further route, so a second app answers the requests for which `app` has no route. Call this
+ * after adding the hook that checks the client: the second app relies on that check.
+ */
+function passOnUnknownPaths(app: FastifyInstance, open: () => Promise<FastifyInstance['routing']>): void {
+  let routing: FastifyInstance['routing'] | undefined;
+  app.addHook('onRequest', async (request, reply) => {
+    if (!request.is404) return;
+    routing ??= await open();
+    if (reply.hasHeader('connection')) reply.raw.setHeader('connection', 'close');
+    reply.hijack();
+    routing(request.raw, reply.raw);
+  });
 }
 
 /**

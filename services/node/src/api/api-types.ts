@@ -1,12 +1,14 @@
 import type { RouteHandlers } from '@starling/contract';
 import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import type { RunningMode } from '@starling/telemetry/feature/plug-in';
+import type { PlugIn, RunningMode } from '@starling/telemetry/feature/plug-in';
 import type { NodeHandlerOptions } from './node-handlers.ts';
 
 export interface ApiOptions extends NodeHandlerOptions, Pick<RunningMode, 'plugInHandlers'> {
   /** The routes that features serve. */
   readonly handlers: Partial<RouteHandlers>;
+  /** Absent without a plug-in. */
+  readonly loadPlugInApi?: PlugIn['loadApi'] | undefined;
   /** Waits for the writes of these files of the data directory, and resolves to the files that are not saved. */
   readonly unsavedAmong: (names: readonly string[]) => Promise<string[]>;
   /** Called for each request except health checks, and regularly while a stream is open. */

@@ -1,13 +1,15 @@
 /** The present state of the network. */
 import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { NodeId, Now } from '@starling/gossip';
-import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { FindingsReader } from '@starling/telemetry/feature/plug-in';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { LazyBody } from './json-body.ts';
 import { findId, throwUnknownNode } from '@starling/telemetry/view/route-parts';
 
 export interface NodeHandlerOptions {
   readonly view: NetworkReader;
-  readonly findings: FindingsReader;
+  /** Absent if nothing looks for faults. */
+  readonly findings?: FindingsReader | undefined;
   /** Tells every node to forget these absent nodes. */
   readonly dismiss: (ids: readonly NodeId[], areRunning: boolean) => void;
   /** Somebody looks at this node. */
@@ -83,7 +85,7 @@ export function nodeHandlers(
 }
 
 /** The view may change while the nodes are written, so what describes them follows them. */
-function presentNodes(view: NetworkReader, findings: FindingsReader): LazyBody<NodesResponse> {
+function presentNodes(view: NetworkReader, findings: FindingsReader | undefined): LazyBody<NodesResponse> {
   const counts = { alive: 0, suspect: 0, failed: 0, left: 0 };
   const metricsBefore = view.metrics();
   function* nodes(): Generator<NodeSummary> {
@@ -96,7 +98,7 @@ function presentNodes(view: NetworkReader, findings: FindingsReader): LazyBody<N
     asOf: view.asOf(),
     agreement: view.agreement(),
     // An empty list would say that all is well. Without the list, a client derives the absences from the nodes.
-    ...(view.asOf().isTelemetryOnly !== true && { findings: findings.recent() }),
+    ...(findings && { findings: findings.recent() }),
     nodes: nodes(),
     counts: () => counts,
     keys: () => view.ownKeys(),

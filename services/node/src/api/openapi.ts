@@ -1,5 +1,5 @@
 /** The OpenAPI document. A client generated from it should look as if written by hand. */
-import { type ApiRoute, apiRoutes, paths, schemas, tokenHeader } from '@starling/contract';
+import { type ApiDescription, type ApiRoute, paths, tokenHeader } from '@starling/contract';
 
 /** The part of the document that Fastify generates. */
 interface Document {
@@ -13,24 +13,28 @@ interface Operation {
   readonly responses?: Readonly<Record<string, object | undefined>> | undefined;
 }
 
-const { snapshotMessage, changesMessage, upstreamMessage, targetsMessage } = schemas;
-const streamMessage = { anyOf: [snapshotMessage, changesMessage, upstreamMessage, targetsMessage] };
+type Schemas = ApiDescription['schemas'];
+
+const streamMessageOf = ({ snapshotMessage, changesMessage, upstreamMessage, targetsMessage }: Schemas): object => ({
+  anyOf: [snapshotMessage, changesMessage, upstreamMessage, targetsMessage],
+});
 
 /** Names that would hide a global type in generated clients, or say too little. */
 const names: Readonly<Record<string, string>> = { node: 'NodeSummary', problemDetails: 'Problem' };
 
-/** The names of the schemas, keyed by their JSON text. */
-const nameOf = new Map(
-  Object.entries({ ...schemas, streamMessage }).map(([key, schema]) => [
-    JSON.stringify(schema),
-    names[key] ?? key.charAt(0).toUpperCase() + key.slice(1),
-  ]),
-);
+/** Returns the names of the schemas, keyed by their JSON text. */
+const namesOf = (schemas: Schemas): ReadonlyMap<string, string> =>
+  new Map(
+    Object.entries({ ...schemas, streamMessage: streamMessageOf(schemas) }).map(([key, schema]) => [
+      JSON.stringify(schema),
+      names[key] ?? key.charAt(0).toUpperCase() + key.slice(1),
+    ]),
+  );
 
 const success = (schema: object) => ({ description: 'OK', content: { 'application/json': { schema } } });
 
-/** Paths that only the gateway serves. */
-const gatewayPaths = {
+/** Returns the paths that only the gateway serves. */
+const gatewayPathsOf = (schemas: Schemas): Readonly<Record<string, object>> => ({
   [paths.gateway]: {
     get: {
       operationId: 'getGateway',
@@ -76,23 +80,6 @@ const gatewayPaths = {
       responses: { 200: success(schemas.signInTicket) },
     },
   },
-  [paths.policyEdits]: {
-    post: {
-      operationId: 'editPolicy',
-      summary: 'Gateway only: let its policy editor add or remove a mute, a check or a rule',
-      parameters: [
-        {
-          name: 'edit',
-          in: 'query',
-          required: true,
-          description:
-            'JSON, such as `{"action":"unmute","name":"overloaded-db-1"}`. Other actions: `mute`, `add-check`, `remove-check`, `set-rule`, `remove-rule`. With `seen`, the rule as `GET /v1/policy` listed it or null for a new rule, an edit that would overwrite another edit fails with `edit-conflict`',
-          schema: { type: 'string' },
-        },
-      ],
-      responses: { 200: success(apiRoutes.getPolicy.response) },
-    },
-  },
   [paths.trust]: {
     get: {
       operationId: 'getTrustedRoots',
@@ -100,7 +87,7 @@ const gatewayPaths = {
       responses: { 200: success(schemas.trustResponse) },
     },
   },
-};
+});
 
 const target = {
   name: 'target',
@@ -132,27 +119,25 @@ const securitySchemes = {
 /** The empty alternative stands for a gateway that needs no token for the request. */
 const security = [...Object.keys(securitySchemes).map((name) => ({ [name]: [] })), {}];
 
-/** Each tag lists the first path segments of its operations. */
-const tags: Readonly<Record<string, readonly string[]>> = {
-  Incidents: ['findings', 'incidents', 'acknowledgements', 'events', 'changes', 'graph'],
-  Notifications: ['silences', 'notifications', 'receivers'],
-  Policy: ['policy', 'rules', 'checks', 'expectations', 'revocations'],
-  Gateway: Object.keys(gatewayPaths).map(firstSegmentOf),
-};
 const defaultTag = 'Network';
 
 /** Adds what the gateway serves beside the paths of its node, so that one client fits both, and names the schemas. */
-export function describeApi(document: Document): object {
+export function describeApi(document: Document, api: ApiDescription): object {
+  const gatewayPaths = { ...gatewayPathsOf(api.schemas), ...api.gatewayPaths };
+  const tags: ApiDescription['tags'] = { ...api.tags, Gateway: Object.keys(gatewayPaths).map(firstSegmentOf) };
   const operations = Object.entries({ ...document.paths, ...gatewayPaths }).map(([path, item]) => {
     const tag = Object.keys(tags).find((name) => tags[name]?.includes(firstSegmentOf(path))) ?? defaultTag;
-    const described = Object.entries<Operation | undefined>(item ?? {}).map(([method, operation]) => [
+    const described = Object.entries<Operation | undefined>({ ...item }).map(([method, operation]) => [
       method,
-      { tags: [tag], ...(path in gatewayPaths ? operation : describeOperation(path, operation)) },
+      { tags: [tag], ...(path in gatewayPaths ? operation : describeOperation(api, path, operation)) },
     ]);
     return [path, Object.fromEntries(described)] as const;
   });
   const tagList = [defaultTag, ...Object.keys(tags)].map((name) => ({ name }));
-  return nameSchemas({ ...document, security, tags: tagList, paths: Object.fromEntries(operations) });
+  return nameSchemas(
+    { ...document, security, tags: tagList, paths: Object.fromEntries(operations) },
+    namesOf(api.schemas),
+  );
 }
 
 function firstSegmentOf(path: string): string {
@@ -165,13 +150,12 @@ function withCsv(response: { readonly description: string; readonly content?: ob
     : response;
 }
 
-function describeOperation(path: string, operation: Operation = {}): object {
+function describeOperation({ routes, schemas }: ApiDescription, path: string, operation: Operation = {}): object {
   const { operationId = '', parameters = [], responses = {} } = operation;
-  const routes: Readonly<Partial<Record<string, ApiRoute>>> = apiRoutes;
-  const { method, query, required = [], example } = routes[operationId] ?? {};
+  const { method, query, required = [], example }: Partial<ApiRoute> = routes[operationId] ?? {};
   const described =
     path === paths.stream
-      ? { 101: { ...success(streamMessage), description: 'A WebSocket. Each message is a JSON text' } }
+      ? { 101: { ...success(streamMessageOf(schemas)), description: 'A WebSocket. Each message is a JSON text' } }
       : { ...responses, 200: withCsv({ ...responses['200'], description: 'OK' }, query?.['format'] !== undefined) };
   const describedParameters = (parameters as readonly { readonly name: string }[]).map((parameter) => ({
     ...parameter,
@@ -194,7 +178,7 @@ function describeOperation(path: string, operation: Operation = {}): object {
  * Moves the schemas of the contract to `components`, so that generators of clients give the types these names instead of
  * repeating them. Omits `additionalProperties: false`: a later version may send more.
  */
-function nameSchemas(document: object): object {
+function nameSchemas(document: object, nameOf: ReadonlyMap<string, string>): object {
   const named: Record<string, unknown> = {};
   const replace = (value: unknown): unknown => {
     if (typeof value !== 'object' || value === null) return value;

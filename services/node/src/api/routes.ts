@@ -1,72 +1,62 @@
-/** Serves the route table of the contract. */
+/** Serves a table of routes. */
 import {
   type ApiRoute,
+  type ApiRoutes,
   apiRoutes,
   csvMediaType,
   earlyAnswerHeader,
-  paths,
   ProblemError,
-  type RouteHandlers,
   schemas,
   seriesCsv,
   type SeriesResponse,
 } from '@starling/contract';
-import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/http';
-import { separateTurns } from '@starling/runtime';
+import { readerKeyOf } from '@starling/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { jsonBody } from './json-body.ts';
-import type { Streams } from './streams.ts';
-import type { WriteOperation, Writes } from './writes.ts';
+import type { Writes } from './writes.ts';
 
-type Handler = (request: FastifyRequest) => object | Promise<object>;
+/** Some handlers return a `LazyBody` of their response. */
+export type Handler = (request: FastifyRequest) => object | Promise<object>;
 
-/** What serves one group of clients. */
-export interface Audience {
-  /** Some return a `LazyBody` of their response. */
-  readonly handlers: { readonly [Id in keyof RouteHandlers]?: (...request: Parameters<RouteHandlers[Id]>) => object };
-  readonly streams: () => Streams;
-}
-
-export function addRoutes(httpApp: HttpApp, writes: Writes, audienceOf: (request: FastifyRequest) => Audience): void {
-  const { app } = httpApp;
-  const routes = Object.entries<ApiRoute>(apiRoutes);
-  // A page sends many requests at once. In one turn, their handlers would together keep the gossip waiting.
-  const nextTurn = separateTurns();
-  for (const [operationId, route] of routes)
+export function addRoutes(
+  app: FastifyInstance,
+  routes: ApiRoutes,
+  writes: Writes,
+  handlerOf: (operationId: string, request: FastifyRequest) => Promise<Handler>,
+): void {
+  for (const [operationId, route] of Object.entries(routes))
     addRoute(app, operationId, route, async (request) => {
-      await nextTurn();
-      const handler = audienceOf(request).handlers[operationId as keyof RouteHandlers] as Handler | undefined;
-      if (route.method === 'POST')
-        return writes.carryOut(operationId as WriteOperation, request, handler ?? rejectUnserved);
+      const handler = await handlerOf(operationId, request);
+      if (route.method === 'POST') return writes.carryOut(operationId, route.savedFiles, request, handler);
       if (route === apiRoutes.getSeries || route === apiRoutes.listSeries)
         Object.assign(request, {
           reader: readerKeyOf(request),
           wantsEarlyAnswer: earlyAnswerHeader in request.headers,
         });
-      return (handler ?? rejectUnserved)(request);
+      return handler(request);
     });
-  addStreamRoute(httpApp, {
-    makeRoom: (request) => audienceOf(request).streams().makeRoom(),
-    accept: (socket, resume, request) => audienceOf(request).streams().accept(socket, resume),
-  });
-  const writable = new Set(routes.flatMap(([, { method, path }]) => (method === 'POST' ? path : [])));
-  for (const url of [...routes.map(([, { path }]) => path), paths.stream, paths.openapi])
-    if (!writable.has(url)) rejectWrites(app, url);
+  for (const [path, routesOfPath] of Map.groupBy(Object.values(routes), (route) => route.path))
+    if (routesOfPath.every(({ method }) => method === 'GET')) rejectWrites(app, path);
+}
+
+/** Returns the schema with which Fastify validates the requests of a route, and describes the route in OpenAPI. */
+export function schemaOfRoute(operationId: string, { summary, params, query, response }: ApiRoute): object {
+  const problem = { 'application/problem+json': { schema: schemas.problemDetails } };
+  return {
+    operationId,
+    summary,
+    ...(params && { params: { type: 'object', required: Object.keys(params), properties: params } }),
+    ...(query && { querystring: { type: 'object', properties: query } }),
+    response: { 200: response, '4xx': { description: 'RFC 9457', content: problem } },
+  };
 }
 
 function addRoute(app: FastifyInstance, operationId: string, route: ApiRoute, handler: Handler): void {
-  const { method, path, summary, params, query, response } = route;
-  const problem = { 'application/problem+json': { schema: schemas.problemDetails } };
+  const { method, path } = route;
   app.route({
     method,
     url: path,
-    schema: {
-      operationId,
-      summary,
-      ...(params && { params: { type: 'object', required: Object.keys(params), properties: params } }),
-      ...(query && { querystring: { type: 'object', properties: query } }),
-      response: { 200: response, '4xx': { description: 'RFC 9457', content: problem } },
-    },
+    schema: schemaOfRoute(operationId, route),
     ...(method === 'POST' && { onRequest: refuseWebPages }),
     handler: async (request, reply) => {
       const answer = await handler(request);
@@ -78,11 +68,7 @@ function addRoute(app: FastifyInstance, operationId: string, route: ApiRoute, ha
   });
 }
 
-export function rejectUnserved(): never {
-  throw new ProblemError('unknown-path', 'This node does not run the feature that serves this path.');
-}
-
-function rejectWrites(app: FastifyInstance, url: string): void {
+export function rejectWrites(app: FastifyInstance, url: string): void {
   app.route({
     // Fastify answers HEAD by itself.
     method: ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'],

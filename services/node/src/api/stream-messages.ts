@@ -98,7 +98,7 @@ export class StreamMessages {
       peers: view.peers(),
       events: [...view.timeline()],
       refused: view.refused(),
-      ...(view.asOf().isTelemetryOnly !== true && { findings: [...this.#findings.byKey.values()] }),
+      ...this.#findings.fieldsOfSnapshot(),
     };
     return this.#build(fields, view.ids(), () => true);
   }
@@ -107,9 +107,6 @@ export class StreamMessages {
     const view = this.#view;
     const withNewState = new Set(changes.states);
     const forgotten = changes.forgotten.filter((id) => view.node(id) === null);
-    const { byKey } = this.#findings;
-    const findings = changes.findings.flatMap((key) => byKey.get(key) ?? []);
-    const endedFindings = changes.findings.filter((key) => !byKey.has(key));
     const fields: OwnFields<ChangesMessage> = {
       type: 'changes',
       ...this.#head(changes.sequence),
@@ -119,8 +116,7 @@ export class StreamMessages {
       peers: changes.peersChanged ? view.peers() : null,
       events: changes.events,
       refused: changes.rejectionsChanged ? view.refused() : null,
-      ...(findings.length > 0 && { findings }),
-      ...(endedFindings.length > 0 && { endedFindings }),
+      ...this.#findings.fieldsOfChanges(changes.findings),
     };
     for (const id of forgotten) this.#numbers.delete(id);
     return this.#build(fields, changes.nodes, (id) => withNewState.has(id));

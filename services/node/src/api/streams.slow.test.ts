@@ -1,6 +1,6 @@
-import type { ChangesMessage, SnapshotMessage } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { WebSocket } from '@starling/http';
+import type { MonitorChangesMessage, MonitorSnapshotMessage } from '@starling/monitor/api';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.ts';
 import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
@@ -51,9 +51,9 @@ const connectToLarge = async (): Promise<JoiningSocket> => {
 };
 const frame = () => vi.advanceTimersByTime(apiLimits.frameIntervalMs);
 const messagesOf = (socket: FakeSocket) =>
-  socket.sent.map((text) => JSON.parse(text) as SnapshotMessage | ChangesMessage);
-const first = (socket: FakeSocket) => messagesOf(socket)[0] as SnapshotMessage;
-const last = (socket: FakeSocket) => messagesOf(socket).at(-1) as ChangesMessage;
+  socket.sent.map((text) => JSON.parse(text) as MonitorSnapshotMessage | MonitorChangesMessage);
+const first = (socket: FakeSocket) => messagesOf(socket)[0] as MonitorSnapshotMessage;
+const last = (socket: FakeSocket) => messagesOf(socket).at(-1) as MonitorChangesMessage;
 
 beforeEach(() => {
   vi.useFakeTimers();

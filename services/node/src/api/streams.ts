@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto';
 import type { Now } from '@starling/gossip';
 import { chunksInSlices } from '@starling/runtime';
 import { WebSocketLiveness, type WebSocket, webSocketCloseCodes } from '@starling/http';
-import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { FindingsReader } from '@starling/telemetry/feature/plug-in';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import { apiLimits } from './api-limits.ts';
 import { FindingChanges } from './finding-changes.ts';
 import { Journal } from './journal.ts';
@@ -41,7 +42,7 @@ export class Streams {
 
   constructor(
     view: NetworkReader,
-    findings: FindingsReader,
+    findings: FindingsReader | undefined,
     cluster: string,
     clock: { now(): Now },
     onRead?: () => void,

@@ -1,9 +1,9 @@
-import { apiRoutes, paths, ProblemError } from '@starling/contract';
+import { paths, ProblemError } from '@starling/contract';
+import { monitorRoutes } from '@starling/monitor/api';
 import { Findings } from '@starling/monitor/core/findings/findings';
 import { expect, it } from 'vitest';
 import { useApiRig } from '../../../../test/support/api-rig.ts';
 import { declaredDataFiles } from '../../../../test/processes/compatibility/stored-files.ts';
-import { filesOfWrites } from './writes.ts';
 
 const rig = useApiRig();
 
@@ -25,7 +25,7 @@ async function open(unsaved: string[] = []): Promise<string[]> {
 
 function mark(text: string, key?: string): ReturnType<typeof rig.request> {
   const headers = key === undefined ? {} : { 'idempotency-key': key };
-  return rig.request(`${apiRoutes.addMark.path}?text=${text}`, { method: 'POST', headers });
+  return rig.request(`${monitorRoutes.addMark.path}?text=${text}`, { method: 'POST', headers });
 }
 
 it('requests with one key have one effect and one answer, and requests without a key have one effect each', async () => {
@@ -87,5 +87,6 @@ it('in a large network, where no reader computes findings, the findings show a w
 });
 
 it('every file for which a write waits is a file of the data directory', () => {
-  expect(declaredDataFiles()).toEqual(expect.arrayContaining(Object.values(filesOfWrites).flat()));
+  const files = Object.values(monitorRoutes).flatMap((route) => (route.method === 'POST' ? route.savedFiles : []));
+  expect(declaredDataFiles()).toEqual(expect.arrayContaining(files));
 });

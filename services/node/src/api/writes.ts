@@ -7,36 +7,11 @@
  * and only tries the disk again.
  */
 import { setImmediate } from 'node:timers/promises';
-import { type apiRoutes, listOf, ProblemError } from '@starling/contract';
+import { listOf, ProblemError } from '@starling/contract';
 import { identityOf, RememberedResults } from '@starling/http';
 import type { FastifyRequest } from 'fastify';
 import type { ApiOptions } from './api-types.ts';
 import { senderOf } from './client-identity.ts';
-
-type Routes = typeof apiRoutes;
-export type WriteOperation = { [Id in keyof Routes]: Routes[Id]['method'] extends 'POST' ? Id : never }[keyof Routes];
-
-const noteFiles = ['incident-notes.json', 'report-notes.json'];
-
-/** The files of the data directory that must be saved before an operation is confirmed. */
-export const filesOfWrites: Readonly<Record<WriteOperation, readonly string[]>> = {
-  acknowledge: ['silences.json'],
-  addIncidentNote: noteFiles,
-  addMark: ['changes.json'],
-  addRevocations: ['revocations.json'],
-  addSignOut: ['sign-outs.json'],
-  addSilence: ['silences.json'],
-  applyPolicy: ['policy.json'],
-  cancelSilence: ['silences.json'],
-  forgetNode: ['nodes.json'],
-  replacePage: ['page.json'],
-  replaceSeeds: ['seeds.json'],
-  retireExpectation: ['retire-requests.json', 'expectations.json'],
-  testNotifications: [],
-  tryCheck: [],
-  withdrawAcknowledgement: ['silences.json'],
-  withdrawIncidentNote: noteFiles,
-};
 
 export class Writes {
   readonly #options: Pick<ApiOptions, 'view' | 'findings' | 'unsavedAmong'>;
@@ -46,9 +21,13 @@ export class Writes {
     this.#options = options;
   }
 
-  /** @throws ProblemError */
+  /**
+   * @param files the `savedFiles` of the route
+   * @throws ProblemError
+   */
   async carryOut(
-    operation: WriteOperation,
+    operation: string,
+    files: readonly string[],
     request: FastifyRequest,
     handler: (request: FastifyRequest) => object | Promise<object>,
   ): Promise<object> {
@@ -59,9 +38,8 @@ export class Writes {
     });
     Object.assign(request, senderOf(request), { writeId: identity?.fingerprint.slice(0, 8) });
     const answer = await this.#results.once(identity, async () => handler(request));
-    const files = filesOfWrites[operation];
     if (files.length === 0) return answer;
-    const [unsaved] = await Promise.all([unsavedAmong(files), findings.refresh?.(setImmediate)]);
+    const [unsaved] = await Promise.all([unsavedAmong(files), findings?.refresh?.(setImmediate)]);
     if (unsaved.length === 0) return answer;
     throw new ProblemError(
       'not-saved',

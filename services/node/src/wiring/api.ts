@@ -3,6 +3,7 @@ import { withListenErrors } from '@starling/network';
 import type { RunningMode } from '@starling/telemetry/feature/plug-in';
 import type { FeatureDependencies } from '@starling/telemetry/feature/running-features';
 import type { Api, ApiOptions } from '../api/api-types.ts';
+import { plugIn } from '../plug-ins.ts';
 import type { UnsavedFiles } from '../unsaved-files.ts';
 import type { NodeBase } from './base.ts';
 
@@ -22,6 +23,7 @@ export function openApi(
       findings,
       handlers,
       plugInHandlers,
+      loadPlugInApi: plugIn?.loadApi,
       dismiss: (nodes, areRunning) => member.submit({ type: 'members-dismissed', nodes, areRunning, isUrgent: true }),
       unsavedAmong: (names) => unsaved.among(names),
       onViewed: (node) => member.submit({ type: 'node-watched', node }),

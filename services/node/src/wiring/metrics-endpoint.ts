@@ -1,9 +1,9 @@
 /** The metrics port. It opens first, so that probes and scrapes get answers while the node waits for its certificate. */
-import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
+import type { NodeSummary } from '@starling/contract';
 import type { MetricsPort } from '@starling/http';
 import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
-import { checkExposition } from '@starling/telemetry/prometheus/check-exposition';
-import { maxForeignFindings, selectFindings } from '@starling/telemetry/prometheus/finding-selection';
+import { checkExposition, type ExportedCheck } from '@starling/telemetry/prometheus/check-exposition';
+import type { FindingExporter } from '@starling/telemetry/prometheus/finding-series';
 import {
   type ExpositionOptions,
   machineExposition,
@@ -13,24 +13,22 @@ import { createMetrics, type Metrics } from '@starling/telemetry/prometheus/proc
 import { ScrapeIntervals } from '@starling/telemetry/prometheus/scrape-intervals';
 import { nodeExposition, nodeMetricsPath, scrapeTargets } from '@starling/telemetry/prometheus/scrape-targets';
 import type { KnownKind } from '@starling/telemetry/records/record-kind';
-import type { FindingsReader } from '@starling/telemetry/view/network-reader';
 import { NetworkState } from '@starling/telemetry/view/network-state';
 import type { Api } from '../api/api-types.ts';
 import { readinessOf } from '../health/readiness.ts';
+import { plugIn } from '../plug-ins.ts';
 import type { NodeBase } from './base.ts';
 import type { Measuring } from './measuring.ts';
 
 export interface StartedParts {
   readonly view: NetworkState;
-  readonly findings: FindingsReader;
+  readonly findingExporter: FindingExporter | undefined;
   readonly certificates: CertificateSource;
   readonly member: Member;
   readonly api: Api;
   readonly measuring: Measuring;
-  readonly checks: () => readonly CheckInfo[];
+  readonly checks: () => readonly ExportedCheck[];
 }
-
-const noMetrics: ReadonlySet<string> = new Set();
 
 export class MetricsEndpoint {
   readonly metrics: Metrics;
@@ -90,7 +88,11 @@ export class MetricsEndpoint {
             const own = await registry.metrics();
             const readings = this.#started?.measuring.sampler.lastReadings ?? [];
             const userSeries = readings.flatMap(({ original }) => original ?? []);
-            return own + machineExposition(this.#view, this.#freshSelf(), this.#machineOptions(), userSeries);
+            const self = this.#freshSelf();
+            return (
+              own +
+              machineExposition(this.#view, self, { ...this.#options(), ...this.#findings?.ofOwnMachine() }, userSeries)
+            );
           },
         },
         ready: () =>
@@ -105,14 +107,19 @@ export class MetricsEndpoint {
         pages: {
           [nodeMetricsPath]: {
             read: ({ searchParams }, client) =>
-              nodeExposition(this.#view, searchParams, {
-                ...this.#options(this.#findings),
-                valuesOf: (node) => this.#onNetworkScraped(client, node.id)(node),
-              }),
+              nodeExposition(
+                this.#view,
+                searchParams,
+                {
+                  ...this.#options(),
+                  valuesOf: (node) => this.#onNetworkScraped(client, node.id)(node),
+                },
+                this.#findings,
+              ),
           },
           '/sd/http': {
             contentType: 'application/json',
-            read: ({ host }) => JSON.stringify(scrapeTargets(this.#view, host, this.#findings)),
+            read: ({ host }) => JSON.stringify(scrapeTargets(this.#view, host, this.#findings?.overdueNodes())),
           },
         },
         streamedExposition: {
@@ -141,8 +148,8 @@ export class MetricsEndpoint {
   }
 
   *#networkExposition(client: string): Generator<string> {
-    const options = { ...this.#options(this.#findings), valuesOf: this.#onNetworkScraped(client) };
-    yield* networkExposition(this.#view, { ...options, lastKnown: this.#lastKnown });
+    const options = { ...this.#options(), ...this.#findings?.ofNetwork(), valuesOf: this.#onNetworkScraped(client) };
+    yield* networkExposition(this.#view, options);
     yield* checkExposition(this.#started?.checks() ?? []);
   }
 
@@ -150,25 +157,13 @@ export class MetricsEndpoint {
     return this.#started?.view ?? this.#emptyView;
   }
 
-  get #findings(): readonly Finding[] {
-    return this.#started?.findings.recent() ?? [];
+  get #findings(): FindingExporter | undefined {
+    return this.#started?.findingExporter;
   }
 
-  get #lastKnown(): readonly Finding[] {
-    return this.#started?.findings.lastKnown() ?? [];
-  }
-
-  #machineOptions(): ExpositionOptions {
-    const isAlive = (id: string): boolean => this.#view.node(id, noMetrics)?.state === 'alive';
-    const { findings, omittedFindings } = selectFindings(this.#findings, this.#base.identity.nodeId, isAlive);
-    return { ...this.#options(findings), omittedFindings, lastKnown: this.#lastKnown.slice(0, maxForeignFindings) };
-  }
-
-  #options(findings: readonly Finding[]): ExpositionOptions {
+  #options(): ExpositionOptions {
     return {
-      findings,
-      isTelemetryOnly: this.#base.settings.isTelemetryOnly,
-      nameOf: (id) => this.#view.node(id, noMetrics)?.name,
+      isTelemetryOnly: this.#base.settings.isTelemetryOnly || plugIn === undefined,
       reservedNames: seriesNamesOf(this.metrics.registry),
     };
   }

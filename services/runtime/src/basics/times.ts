@@ -1,4 +1,5 @@
 /** The only readers of durations and times, for flags, settings, queries, files and the web UI. */
+import { printable } from './printable.ts';
 
 /** A value, or the reason why a text has no value. */
 export type Parsed<Value> =
@@ -98,4 +99,10 @@ function zoneOffsetMs(zone: string): number | null {
   const offsetMs = Number(hours) * hourMs + Number(minutes) * minuteMs;
   if (offsetMs > 14 * hourMs) return null;
   return sign === '-' ? -offsetMs : offsetMs;
+}
+
+/** `14:22 UTC`, or with its date if that is not the date of `now`. Both are ISO 8601. */
+export function timeOf(iso: string, now: string): string {
+  const [date = '', time = ''] = printable(iso).split('T');
+  return `${now.startsWith(date) ? '' : `${date} `}${time.slice(0, 5)} UTC`;
 }

@@ -1,6 +1,6 @@
 /** The form of a list of features, such as telemetry-features.ts. The node starts whichever list it is given. */
-import type { CheckInfo } from '@starling/contract';
 import type { LongRecap, LongSpan } from '../history/format/long-recap.ts';
+import type { ExportedCheck } from '../prometheus/check-exposition.ts';
 import type { FeatureContext, SettingTable, Started } from './feature.ts';
 import type { ListServices, NodeServices } from './needs.ts';
 
@@ -34,7 +34,7 @@ export type AddedStarters<Telemetry extends FeatureTable, Added extends FeatureT
 /** The functions that the node itself takes from single features. */
 export interface ListOffers extends Pick<ListServices, 'noteLapse'> {
   /** Returns the state of the network's checks, for `/metrics/network`. */
-  readonly checks?: () => readonly CheckInfo[];
+  readonly checks?: () => readonly ExportedCheck[];
   /** Returns this machine's history of a month or a year for the API, because a large network does not publish it. */
   readonly ownLongHistory?: (span: LongSpan) => LongRecap;
 }

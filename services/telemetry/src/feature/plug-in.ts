@@ -2,13 +2,14 @@
  * What a node knows of a plug-in, such as the monitor. A plug-in brings settings, kinds of records and features, and answers
  * requests to the API. services/node/src/plug-ins.ts names the plug-in, and no other file of the node does.
  */
-import type { NodesResponse, RouteHandlers } from '@starling/contract';
+import type { ApiDescription, NodesResponse, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { NetworkSettings } from '@starling/network';
 import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import type { NoteUnread } from '../measuring/own-mounts.ts';
+import type { FindingExporter } from '../prometheus/finding-series.ts';
 import type { KnownKind } from '../records/record-kind.ts';
-import type { FindingsReader, NetworkReader } from '../view/network-reader.ts';
+import type { NetworkReader } from '../view/network-reader.ts';
 import type { SettingTable } from './feature.ts';
 import type { ListOffers } from './feature-list.ts';
 import type { FeatureBase, FeatureDependencies, RunningFeatures } from './running-features.ts';
@@ -23,6 +24,8 @@ export interface PlugIn {
     readonly settingAliases: Readonly<Record<string, string>>;
   };
   readonly load: () => Promise<LoadedPlugIn>;
+  /** Loads the routes and schemas. A node with telemetry only needs them to refuse these routes, and for OpenAPI. */
+  readonly loadApi: () => Promise<{ readonly apiDescription: ApiDescription }>;
   /** Loads the handlers with which a node with telemetry only shows the records of full nodes. */
   readonly loadHandlers: () => Promise<{
     readonly commonHandlers: (view: NetworkReader, logged: () => [], clock: { now(): Now }) => PlugInHandlers;
@@ -63,11 +66,20 @@ export interface ModeBase extends FeatureBase {
 }
 
 export interface RunningMode extends Pick<ListOffers, 'checks'> {
-  readonly findings: FindingsReader;
+  readonly findings?: FindingsReader | undefined;
+  readonly findingExporter?: FindingExporter;
   /** Returns the handlers for a group of clients, who may see only this view. */
   readonly plugInHandlers?: ((view: NetworkReader) => PlugInHandlers) | undefined;
   /** Called for each event of the engine, after the features. */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
+}
+
+/** The API adds these findings to `/v1/nodes` and to the stream, and reads only their keys. */
+export interface FindingsReader<Finding = { readonly key: string }> {
+  /** Critical findings first, then the oldest. The same array is returned until the findings are computed again. */
+  recent(): readonly Finding[];
+  /** Resolves when `recent` shows all that people have written so far. Absent if no write changes the findings. */
+  refresh?(pause: () => Promise<void>): Promise<void>;
 }
 
 /** The handlers that need code of the plug-in. A node with telemetry only has the three that are named here. */

@@ -1,21 +1,34 @@
 /** The checks of the whole network in the Prometheus text format, under the names that each prober uses on `/metrics`. */
-import type { CheckInfo } from '@starling/contract';
 import { clusterLabelOf } from './network-exposition.ts';
 import { formatLabels, header, type Labels } from './prometheus-names.ts';
 
-type Series = readonly [labels: Labels, value: number | null | undefined];
-type CheckFamily = readonly [name: string, help: string, seriesOf: (check: CheckInfo) => readonly Series[]];
+/** A check of a plug-in, with the fields that `/v1/checks` has for it. */
+export interface ExportedCheck {
+  readonly name: string;
+  readonly state: string;
+  readonly verdict?: string;
+  readonly cause?: string;
+  readonly kubernetesCluster?: string;
+  readonly certificate: { readonly notAfter: string } | null;
+  readonly history?: Readonly<
+    Record<'day' | 'month' | 'year', Record<'availability' | 'durationSeconds', number | null>>
+  >;
+  readonly places: readonly { node: string; name: string; state: string; durationSeconds: number | null }[];
+}
 
-function verdictFamily(name: string, help: string, test: (check: CheckInfo) => boolean): CheckFamily {
+type Series = readonly [labels: Labels, value: number | null | undefined];
+type CheckFamily = readonly [name: string, help: string, seriesOf: (check: ExportedCheck) => readonly Series[]];
+
+function verdictFamily(name: string, help: string, test: (check: ExportedCheck) => boolean): CheckFamily {
   return [name, help, (check) => (check.state === 'unknown' ? [] : [[{}, Number(test(check))]])];
 }
 
 function placeFamily(
   name: string,
   help: string,
-  valueOf: (place: CheckInfo['places'][number]) => Series[1],
+  valueOf: (place: ExportedCheck['places'][number]) => Series[1],
 ): CheckFamily {
-  const seriesOf = ({ places }: CheckInfo): Series[] =>
+  const seriesOf = ({ places }: ExportedCheck): Series[] =>
     places.flatMap((place) =>
       place.state === 'unknown' ? [] : [[{ node: place.name, id: place.node }, valueOf(place)]],
     );
@@ -48,7 +61,7 @@ const families: readonly CheckFamily[] = [
 ];
 
 /** Leaves out the built-in checks, which have a `cause`, as `/metrics` does. */
-export function* checkExposition(checks: readonly CheckInfo[]): Generator<string> {
+export function* checkExposition(checks: readonly ExportedCheck[]): Generator<string> {
   for (const [suffix, help, seriesOf] of families) {
     const name = `starling_check_${suffix}`;
     yield header(name, 'gauge', help);

@@ -1,8 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import type { NodeSummary } from '@starling/contract';
 import { describe, expect, it, vi } from 'vitest';
-import { findingOf } from '../../../../test/support/findings.ts';
-import { type ExpositionOptions, machineExposition, networkExposition, openIncidents } from './network-exposition.ts';
+import { type ExpositionOptions, machineExposition, networkExposition } from './network-exposition.ts';
 import type { MetricIdentity } from './prometheus-names.ts';
 
 const metrics: Readonly<Record<string, MetricIdentity>> = {
@@ -50,8 +49,7 @@ describe('networkExposition', () => {
     const node = summary('a', { labels: { 'k8s.cluster.name': 'west' }, values: { cpu: 0.5, own: 1 } });
     const own = { name: 'jobs', attributes: { 'k8s.cluster.name': 'x' }, unit: '1', type: 'gauge' } as const;
     const view = { eachNode: () => [node], metrics: () => ({ ...metrics, own }) };
-    const findings = [{ ...findingOf('a', 'missing'), kubernetesCluster: 'west' }];
-    const series = seriesOf(linesOf([...networkExposition(view, { findings })].join('')));
+    const series = seriesOf(linesOf([...networkExposition(view)].join('')));
     const labelled = series.filter((line) => line.includes('{'));
     expect(labelled.map((line) => line.match(/k8s_cluster_name="\w+"/g)?.join())).toEqual(
       labelled.map((line) => `k8s_cluster_name="${line.startsWith('jobs') ? 'x' : 'west'}"`),
@@ -191,13 +189,3 @@ it.skipIf(!hasPromtool)(
     expect({ stdout, stderr, status }).toEqual({ stdout: '', stderr: '', status: 0 });
   },
 );
-
-it('the last problem of an absent node counts apart from the absence, unless it has joined that incident', () => {
-  const missing = { ...findingOf('a', 'missing'), incident: 'one' };
-  const lastKnown = [{ ...findingOf('a', 'port-closed'), incident: 'one' }, findingOf('a', 'filesystem-full')];
-  const sizes = openIncidents([missing], lastKnown).map(({ cause, affected }) => [cause.id, affected.length]);
-  expect(sizes).toEqual([
-    ['missing', 1],
-    ['filesystem-full', 0],
-  ]);
-});

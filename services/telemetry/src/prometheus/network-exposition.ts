@@ -1,16 +1,8 @@
 /** Nodes and their metrics in the Prometheus text format. */
-import {
-  type Finding,
-  type FindingGroup,
-  groupByIncident,
-  incidentLabelOf,
-  kubernetesClusterOf,
-  type NodeSummary,
-  printable,
-  raisesAlert,
-} from '@starling/contract';
+import { kubernetesClusterOf, type NodeSummary } from '@starling/contract';
 import { isProgram, reservedName } from '@starling/gossip';
 import type { OriginalSeries } from '../measuring/reading.ts';
+import type { FindingSeries } from './finding-series.ts';
 import {
   familyName,
   formatLabels,
@@ -33,23 +25,15 @@ export interface NodesReader {
 
 type MetricsById = ReturnType<NodesReader['metrics']>;
 
-export interface ExpositionOptions {
+export interface ExpositionOptions extends FindingSeries {
   /**
    * Names of the other families in a node's `/metrics`. A metric of a node with such a name gets the prefix `exported_`.
    * A program has no such page, so the program's metrics keep these names, such as `process_cpu_seconds_total`.
    */
   readonly reservedNames?: ReadonlySet<string>;
   readonly maxSeries?: number;
-  /** The findings to export as `starling_finding`. */
-  readonly findings?: readonly Finding[];
-  /** The last conditions of absent nodes. They keep their series, since an alert resolves when its series ends. */
-  readonly lastKnown?: readonly Finding[];
-  /** The value of `starling_findings_omitted`. */
-  readonly omittedFindings?: number;
   /** True for a node without findings. Its scrapes lack `starling_findings_omitted`, so the alerts use the nodes' states. */
   readonly isTelemetryOnly?: boolean;
-  /** The name that a node has in all other families. That in a finding changes when a second node takes the same name. */
-  readonly nameOf?: (id: string) => string | undefined;
   /** Returns the values to export for a node; by default, the node's newest values. */
   readonly valuesOf?: (node: NodeSummary) => NodeSummary['values'];
 }
@@ -184,32 +168,10 @@ export function* networkExposition(view: NodesReader, options: ExpositionOptions
   yield* incidentLines(options);
 }
 
-/** Groups the findings by incident. The last problem of an absent node may have joined the incident of that absence. */
-export function openIncidents(findings: readonly Finding[], lastKnown: readonly Finding[]): FindingGroup[] {
-  const causeKeys = new Map(findings.map(({ incident, causeKey, key }) => [incident, causeKey ?? key]));
-  const joined = lastKnown.map((finding) => {
-    const causeKey = finding.incident === undefined ? undefined : causeKeys.get(finding.incident);
-    return causeKey === undefined ? finding : { ...finding, causeKey };
-  });
-  return groupByIncident([...findings, ...joined]);
-}
-
-function* incidentLines({ findings = [], lastKnown = [], nameOf }: ExpositionOptions): Generator<string> {
+function* incidentLines({ incidents }: FindingSeries): Generator<string> {
   const help = 'Number of findings in each open incident. The labels describe its cause, and have its worst severity';
   yield header(incidentFamilyName, 'gauge', help);
-  for (const { cause, affected, severity } of openIncidents(findings, lastKnown)) {
-    const labels = formatLabels({
-      node: nameOf?.(cause.node) ?? cause.name,
-      id: cause.node,
-      cause: cause.cause,
-      problem: cause.id,
-      incident: incidentLabelOf(cause.key),
-      severity,
-      quiet: String(![cause, ...affected].some(raisesAlert)),
-      ...clusterLabelOf(cause.kubernetesCluster),
-    });
-    yield `${incidentFamilyName}{${labels}} ${1 + affected.length}\n`;
-  }
+  for (const [labels, size] of incidents?.() ?? []) yield `${incidentFamilyName}{${formatLabels(labels)}} ${size}\n`;
 }
 
 /**
@@ -247,7 +209,9 @@ function* expose(
   const { reservedNames = new Set(), maxSeries = maxNetworkSeries, omittedFindings = 0 } = options;
   const texts = new Texts();
   const own = nodeFamilies.map(({ name, help, seriesOf }) => ({ family: new Family(texts, name, help), seriesOf }));
-  const families = [findingFamily(texts, options), ...own.map(({ family }) => family)];
+  const findingFamily = new Family(texts, 'starling_finding', '1 for each finding; absent once it is resolved');
+  for (const labels of options.findingLabels ?? []) findingFamily.add(formatLabels(labels), '', 1);
+  const families = [findingFamily, ...own.map(({ family }) => family)];
   const ownNames = [...families.map(({ name }) => name), incidentFamilyName, omittedFindingsName, omittedSeries];
   const forNodes = translate(metrics, new Set([...reservedNames, ...ownNames]));
   let forPrograms: Translations | undefined;
@@ -262,14 +226,7 @@ function* expose(
     yield '';
   }
   const conditionFamily = families.find(({ name }) => name === conditionFamilyName);
-  for (const { node, name, id, severity, kubernetesCluster } of options.lastKnown?.filter(
-    ({ isCondition }) => isCondition,
-  ) ?? [])
-    conditionFamily?.add(
-      formatLabels({ node: options.nameOf?.(node) ?? name, id: node, ...clusterLabelOf(kubernetesCluster) }),
-      formatLabels({ condition: id, severity }),
-      1,
-    );
+  for (const labels of options.lastConditionLabels ?? []) conditionFamily?.add(formatLabels(labels), '', 1);
   const total = families.reduce((sum, { size }) => sum + size, measured.count);
   let left = maxSeries;
   for (const family of [...families, ...measured.families.values()]) {
@@ -286,43 +243,6 @@ function* expose(
   }
   yield header(omittedSeries, 'gauge', 'Series omitted from this scrape because it reached its limit');
   yield `${omittedSeries} ${Math.max(0, total - maxSeries)}\n`;
-}
-
-/** For the causes whose phrases contain measured values or the names of peers. */
-const steadySummaries: ReadonlyMap<string, string> = new Map([
-  ['network-loss', 'packets are lost'],
-  ['network-delay', 'round trips are long'],
-  ['network-cut', 'some nodes that run cannot reach each other'],
-]);
-
-/** A label that changes ends the finding's alert and begins another. So the sentence is no label. */
-function findingFamily(texts: Texts, { findings = [], lastKnown = [], nameOf }: ExpositionOptions): Family {
-  const family = new Family(texts, 'starling_finding', '1 for each finding; absent once it is resolved');
-  for (const finding of [...findings, ...lastKnown]) {
-    const { node, id, cause, severity, subject, phrase, owners } = finding;
-    const name = nameOf?.(node) ?? finding.name;
-    const steady = steadySummaries.get(cause);
-    const labels = formatLabels({
-      cause,
-      problem: id,
-      severity,
-      subject: subject.type,
-      summary: steady === undefined ? `${printable(name)} ${phrase}` : `${printable(name)}: ${steady}`,
-      quiet: String(!raisesAlert(finding)),
-      ...clusterLabelOf(finding.kubernetesCluster),
-      // Prometheus gives the label `namespace` to the scraped pod, so the namespace of the finding needs another name.
-      ...(owners?.[0] && { workload_namespace: owners[0].namespace, workload: owners[0].workload ?? '' }),
-      // Only a finding that shares its incident gets these labels.
-      ...(finding.incident !== undefined && {
-        incident: incidentLabelOf(finding.causeKey ?? finding.key),
-        role: finding.role ?? 'cause',
-      }),
-    });
-    // The alert StarlingNodeIsolated finds its node by these labels, also when the finding names the lost side.
-    const owner = String(finding.evidence['isolatedNode'] ?? node);
-    family.add(formatLabels({ node: nameOf?.(owner) ?? finding.name, id: owner }), labels, 1);
-  }
-  return family;
 }
 
 /** By the ids of the metrics. */

@@ -1,5 +1,4 @@
 import type { NodeSummary } from '@starling/contract';
-import { findingOf } from '../../../../test/support/findings.ts';
 import { expect, it } from 'vitest';
 import { nodeExposition, scrapeTargets } from './scrape-targets.ts';
 
@@ -66,7 +65,5 @@ it('a target has the metrics of its node, and fails if the node is not alive', (
 
 it('a node that shut down is a target again once it is overdue', () => {
   const view = viewOf([node('1', 'a', 'left'), node('2', 'b', 'left')]);
-  expect(scrapeTargets(view, 'here:9742', [findingOf('2', 'shut-down')])).toMatchObject([
-    { labels: { instance: 'b' } },
-  ]);
+  expect(scrapeTargets(view, 'here:9742', new Set(['2']))).toMatchObject([{ labels: { instance: 'b' } }]);
 });

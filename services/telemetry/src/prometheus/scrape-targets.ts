@@ -1,13 +1,13 @@
 /** Offers every node to Prometheus as a target that is scraped through this node, since the addresses of others must not spread. */
 import {
   type CertificateInfo,
-  type Finding,
   groupBy,
   type NodeStatus,
   type NodeSummary,
   ProblemError,
   qualifiedNameOf,
 } from '@starling/contract';
+import type { FindingExporter } from './finding-series.ts';
 import { type ExpositionOptions, machineExposition, type NodesReader } from './network-exposition.ts';
 
 export const nodeMetricsPath = '/metrics/node';
@@ -26,12 +26,15 @@ interface TargetsReader {
 }
 
 /**
- * `address` is where Prometheus reaches this node. A node that left is a target only while a finding says that it is overdue, so that a
+ * `address` is where Prometheus reaches this node. A node that left is a target only while its id is in `overdue`, so that a
  * reboot does not show as `up == 0`. The instance is the name of
  * the node. If other nodes have the name too, the instance is `CLUSTER/NAME`, or else the id.
  */
-export function scrapeTargets(view: TargetsReader, address: string, findings: readonly Finding[] = []): ScrapeTarget[] {
-  const overdue = new Set(findings.filter(({ cause }) => cause === 'shut-down').map(({ node }) => node));
+export function scrapeTargets(
+  view: TargetsReader,
+  address: string,
+  overdue: ReadonlySet<string> = new Set(),
+): ScrapeTarget[] {
   const expected = view.statuses().filter(({ id, state }) => state !== 'left' || overdue.has(id));
   const instances = [...groupBy(expected, ({ name }) => name).values()].flatMap((namesakes) => {
     const nodes = namesakes.length === 1 ? namesakes : withoutReplaced(namesakes, view);
@@ -70,7 +73,12 @@ type NodeReader = Pick<NodesReader, 'metrics'> & {
  * The metrics of one machine. Fails for a node that is not alive, so that `up` is 0 for its target.
  * @throws ProblemError
  */
-export function nodeExposition(view: NodeReader, query: URLSearchParams, options: ExpositionOptions): string {
+export function nodeExposition(
+  view: NodeReader,
+  query: URLSearchParams,
+  options: ExpositionOptions,
+  findings?: Pick<FindingExporter, 'ofNode'>,
+): string {
   const name = query.get(nodeParameter);
   if (name === null)
     throw new ProblemError(
@@ -84,6 +92,5 @@ export function nodeExposition(view: NodeReader, query: URLSearchParams, options
       'node-unreachable',
       `${name} is not alive: its state is ${node.state}, and its last record ${node.ageSeconds} s old.`,
     );
-  const findings = options.findings?.filter((finding) => finding.node === node.id) ?? [];
-  return machineExposition(view, node, { ...options, findings });
+  return machineExposition(view, node, { ...options, ...findings?.ofNode(node.id) });
 }

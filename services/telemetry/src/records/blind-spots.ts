@@ -6,11 +6,24 @@
  *
  * The node remembers which sources it has read. If such a source stays unreadable, its entry is marked as lost.
  */
-import { type GapReasonName, gapReasonOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
 import type { Publish, RecordKind } from './record-kind.ts';
 import { codecOf, field } from './fields.ts';
+
+/** The names of the reasons that telemetry gives. A plug-in adds its own names by augmenting this interface. */
+export interface GapReasonNames {
+  'crowded-seed': true;
+  limit: true;
+  'no-room': true;
+  'not-gossiped': true;
+  'series-limit': true;
+  'series-room': true;
+  unavailable: true;
+  unreadable: true;
+}
+
+type GapReasonName = keyof GapReasonNames;
 
 export interface BlindSpot {
   /** What is not watched, such as `waits for outside servers`. */
@@ -69,6 +82,8 @@ interface Surroundings {
   readonly scheduler: Pick<Scheduler, 'after'>;
   /** Called when the memory has changed. */
   readonly onChange: () => void;
+  /** Returns true for the reason of a gap by design. By default, that is only `limit`. */
+  readonly isAccepted?: (reasonName: string) => boolean;
 }
 
 export class BlindSpots {
@@ -191,7 +206,7 @@ export class BlindSpots {
   #onChange(): void {
     // A full list must neither end the warning of a loss, nor drop an open gap for a gap by design.
     const rankOf = ({ isLost, reasonName = '' }: BlindSpot): number =>
-      isLost === true ? 0 : gapReasonOf(reasonName).class === 'accepted' ? 2 : 1;
+      isLost === true ? 0 : (this.#surroundings?.isAccepted?.(reasonName) ?? reasonName === 'limit') ? 2 : 1;
     const spots = [...this.#spots.values()].sort((a, b) => rankOf(a) - rankOf(b));
     const rest = { what: 'further sources', reason: `a node lists at most ${maxBlindSpots}`, reasonName: 'limit' };
     this.#publish(blindSpotsKind, spots.length > maxBlindSpots ? [...spots.slice(0, maxBlindSpots - 1), rest] : spots);

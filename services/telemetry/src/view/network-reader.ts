@@ -3,7 +3,6 @@ import type {
   Agreement,
   AsOf,
   Counts,
-  Finding,
   HistorySeries,
   NodeStatus,
   NodeSummary,
@@ -95,16 +94,6 @@ export interface NetworkReader {
   peers(): Peer[];
   /** Recent events, oldest first. */
   timeline(): TimelineEvent[];
-}
-
-/** What is wrong. */
-export interface FindingsReader {
-  /** Critical findings first, then the oldest. The same array is returned until the findings are computed again. */
-  recent(): readonly Finding[];
-  /** The problems that absent nodes had last. They are not among the current findings. */
-  lastKnown(): readonly Finding[];
-  /** Resolves when `recent` shows all that people have written so far. Absent if no write changes the findings. */
-  refresh?(pause: () => Promise<void>): Promise<void>;
 }
 
 export type NodeProof = Pick<RecordResponse, 'bundles' | 'credential' | 'equivocation'>;

@@ -1,5 +1,5 @@
 import type { MetricDefinition } from '@starling/gossip';
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { findingOf } from '../../../../test/support/findings.ts';
 import { type Incident, type Recap, recapKind, type RecapSeries } from '../history/format/recap.ts';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';

@@ -60,7 +60,9 @@ export async function play(scenario: Scenario): Promise<History> {
 function openKeysOf(fleet: Fleet): string[] {
   return fleet.machines.flatMap(({ name, node: { api } }) => {
     if (api === undefined) return [];
-    const problems = api.findings.incidents().flatMap(({ outcome, finding }) => (outcome === 'open' ? finding : []));
+    const problems = (api.findings?.incidents() ?? []).flatMap(({ outcome, finding }) =>
+      outcome === 'open' ? finding : [],
+    );
     return [...fleet.findings(name), ...problems].map(({ key }) => key);
   });
 }

@@ -1,5 +1,6 @@
 /** Compares the uptime of the shop, and the durations and shares of its failing requests, with what its visitors got. */
-import { factsOf, groupBy, type IncidentInfo } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { factsOf, type IncidentInfo } from '@starling/monitor/api';
 import type { Fleet } from '../../rig/fleet.ts';
 import { epochMs } from '../../rig/time.ts';
 

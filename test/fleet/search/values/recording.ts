@@ -2,7 +2,8 @@
  * Plays a scenario on the fleet, and records what one sender has fed into the logic of causes: its findings, its graph, the
  * state of the nodes and the silences. replay.ts runs that logic again from the recording.
  */
-import type { AsOf, Finding, NodeStatus } from '@starling/contract';
+import type { AsOf, NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { FeatureList, ListedFeature } from '@starling/telemetry/feature/feature-list';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';

@@ -2,7 +2,8 @@
  * Runs a recording through the real grouping, silences, tracker and notifier, and returns what the chat gets. A replay has
  * one sender, repeats no probe, and lacks the remarks of the stage `annotate`, so confirm a difference on the fleet.
  */
-import type { AsOf, Finding } from '@starling/contract';
+import type { AsOf } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
 import { Findings } from '@starling/monitor/core/findings/findings';
 import { readSinks } from '@starling/monitor/alerting/notifications/addresses';

@@ -6,7 +6,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Finding, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
+import { paths } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import { type Finding, type FindingsResponse, monitorPaths } from '@starling/monitor/api';
 import { it, onTestFinished } from 'vitest';
 import { writeLeaf } from '../../../processes/integration/node-process.ts';
 import type { ReceivedNotification } from '../../../processes/integration/notification-server.ts';
@@ -150,7 +152,7 @@ export class TestHosts {
     }
   }
 
-  view(from?: Host): Promise<NodesResponse | null> {
+  view(from?: Host): Promise<MonitorNodesResponse | null> {
     return this.get(paths.nodes, from);
   }
 
@@ -223,7 +225,7 @@ export class TestHosts {
 
   /** The present findings of a host must also be in its past. */
   async #expectPastOf(host: Host | undefined): Promise<void> {
-    const moment = host && (await this.get<FindingsResponse>(paths.findings, host));
+    const moment = host && (await this.get<FindingsResponse>(monitorPaths.findings, host));
     if (!host || !moment) return;
     this.#moments.push({ host, moment });
     await expectInPast(moment, (path) => this.get(path, host));
@@ -241,14 +243,18 @@ export class TestHosts {
     }
   }
 
-  #untilView(what: string, from: Host | undefined, isWanted: (view: NodesResponse) => boolean): Promise<NodesResponse> {
-    let view: NodesResponse | null = null;
+  #untilView(
+    what: string,
+    from: Host | undefined,
+    isWanted: (view: MonitorNodesResponse) => boolean,
+  ): Promise<MonitorNodesResponse> {
+    let view: MonitorNodesResponse | null = null;
     const describe = (): string =>
       view === null
         ? `No answer. The log ends with: ${(from ?? this.host(1)).output.slice(-1_000)}`
         : `Nodes: ${view.nodes.map(({ name, state }) => `${name} ${state}`).join(', ')}. ` +
           `Findings: ${view.findings?.map(({ sentence }) => sentence).join('; ')}`;
-    const probe = async (): Promise<NodesResponse | null> =>
+    const probe = async (): Promise<MonitorNodesResponse | null> =>
       (view = await this.view(from)) && isWanted(view) ? view : null;
     return eventually(() => `${what}. ${describe()}`, probe, deadlineMs, 250);
   }

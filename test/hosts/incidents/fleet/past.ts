@@ -1,5 +1,7 @@
 /** Checks that findings which a node once reported are also in its past: in `?at=` and in its events. */
-import { type EventsResponse, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
+import { type EventsResponse, paths } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { FindingsResponse } from '@starling/monitor/api';
 import { eventually } from '../../../support/eventually.ts';
 import { findAbsentFromPast } from '../../../support/past.ts';
 
@@ -10,7 +12,7 @@ export async function expectInPast(
 ): Promise<void> {
   let lacking = ['an answer'];
   const probe = async (): Promise<boolean> => {
-    const past = await get<NodesResponse>(`${paths.nodes}?at=${moment.asOf.time}`);
+    const past = await get<MonitorNodesResponse>(`${paths.nodes}?at=${moment.asOf.time}`);
     const answer = await get<EventsResponse>(paths.events);
     if (past === null || answer === null) return false;
     lacking = findAbsentFromPast(moment, past, answer);

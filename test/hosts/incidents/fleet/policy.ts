@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ChecksResponse } from '@starling/contract';
+import type { ChecksResponse } from '@starling/monitor/api';
 import { onTestFinished } from 'vitest';
 import { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.ts';
 import { eventually } from '../../../support/eventually.ts';

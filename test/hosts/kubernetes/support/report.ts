@@ -1,5 +1,5 @@
 /** Checks the report of an incident on a cluster, as Markdown and in a browser. */
-import type { IncidentReportResponse, WholeIncidentsResponse } from '@starling/contract';
+import type { IncidentReportResponse, WholeIncidentsResponse } from '@starling/monitor/api';
 import { expectReadable } from '../../../processes/ui/accessibility.ts';
 import { closeBrowser, launchBrowser, openPage } from '../../../processes/ui/browser.ts';
 import { portForward } from './port-forward.ts';

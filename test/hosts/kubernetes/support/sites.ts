@@ -1,5 +1,5 @@
 /** Ingresses of two teams behind one controller. No pod serves them, so their entrances never work and send nothing. */
-import type { ChecksResponse } from '@starling/contract';
+import type { ChecksResponse } from '@starling/monitor/api';
 import { kubectl } from './kubectl.ts';
 import { apply } from './machines.ts';
 import { waitUntil } from './wait-until.ts';

@@ -1,5 +1,6 @@
 /** Two teams, each with a namespace and a chat. A custom resource owns the pod of one, and a bare ReplicaSet the other's. */
-import type { NodesResponse, PodsResponse } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { PodsResponse } from '@starling/monitor/api';
 import { expect } from 'vitest';
 import { type Chat, openChat } from './chat.ts';
 import { kubectl } from './kubectl.ts';
@@ -83,7 +84,7 @@ export async function expectOutagesOfTeams(
     );
     // A message may leave before the details of its cause are known.
     await until(`the crashing container of the team ${team}`, async () => {
-      const { findings = [] } = (await get('/v1/nodes')) as NodesResponse;
+      const { findings = [] } = (await get('/v1/nodes')) as MonitorNodesResponse;
       const own = findings.filter(({ owners }) => owners?.[0]?.namespace === team).map(({ sentence }) => sentence);
       return own.some((sentence) => sentence.endsWith('the container main crashes with exit code 3'))
         ? null

@@ -1,5 +1,5 @@
 /** Draws a node of the graph: colour for the metric, shape for the state, opacity for the age of the value. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { Spot } from '../../domain/graph-seats.ts';
 import type { NodeState } from '../../domain/node-state.ts';
 

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The charts of one machine, with one time range and one cursor. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
-import { type Finding, isProgram, isReplica, type MetricInfo, printable } from '@starling/contract';
+import { isProgram, isReplica, type MetricInfo, printable } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { formatSince, formatTimeOfDay } from '../../domain/format.ts';
 import {
   type ChartFacts,

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** What follows the charts of a machine: its incidents, what it does not measure, its connection, and all its values. */
 import { computed, ref, watch } from 'vue';
-import { describeFinding, printable, tcpReasonTexts } from '@starling/contract';
+import { printable, tcpReasonTexts } from '@starling/contract';
+import { describeFinding } from '@starling/monitor/api';
 import {
   formatDateTime,
   formatMetric,

@@ -2,7 +2,8 @@
 /** The page of one machine: what it is, what is wrong with it, what it serves and needs, its charts, and then the details. */
 import { computed, onMounted, useTemplateRef } from 'vue';
 import { useTimeout } from '@vueuse/core';
-import { describeFinding, printable, titleOf } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeFinding, titleOf } from '@starling/monitor/api';
 import { formatSince, formatSpan } from '../../domain/format.ts';
 import { factsOf } from '../../domain/machine-facts.ts';
 import { ageSeconds, nameOf, selectorOfNode } from '../../domain/network-view.ts';

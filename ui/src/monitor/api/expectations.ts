@@ -1,8 +1,9 @@
 /** Requests about expectations. Only the types of the routes are imported, so that their schemas stay out of the page. */
-import type { apiRoutes, CoverageResponse, ExpectationsResponse } from '@starling/contract';
+import type { monitorRoutes } from '@starling/monitor/api';
+import type { CoverageResponse, ExpectationsResponse } from '@starling/monitor/api';
 import { request, urlOf } from '../../api/rest.ts';
 
-type Routes = typeof apiRoutes;
+type Routes = typeof monitorRoutes;
 
 const listPath: Routes['listExpectations']['path'] = '/v1/expectations';
 const retirePath: Routes['retireExpectation']['path'] = '/v1/expectations/retire';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Acknowledges an incident with one press. The same button then withdraws the acknowledgement, and so keeps the focus. */
-import { describeAcknowledgement, type Finding } from '@starling/contract';
+import { describeAcknowledgement, type Finding } from '@starling/monitor/api';
 import { computed, defineAsyncComponent, ref } from 'vue';
 import { acknowledge, withdrawAcknowledgement } from '../../api/rest.ts';
 import { useAction } from '../../stores/action.ts';

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Offers fields for a name and a comment, and then acknowledges the incidents. */
-import { describeFinding, type Finding, maxSilenceTextBytes, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeFinding, type Finding, maxSilenceTextBytes } from '@starling/monitor/api';
 import { acknowledge } from '../../api/rest.ts';
 import { useEditedValue } from '../stores/edited-value.ts';
 import { usePage } from '../../stores/page.ts';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A list of changes, each with its machine and its time. */
-import type { Change } from '@starling/contract';
+import type { Change } from '@starling/monitor/api';
 import { describeChange } from '../domain/chart-changes.ts';
 import { formatSince } from '../../domain/format.ts';
 import { useNetwork } from '../../stores/network.ts';

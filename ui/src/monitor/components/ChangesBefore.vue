@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** What changed before findings of one cause began, and the way back. */
 import { computed } from 'vue';
-import { type Finding, titleOf } from '@starling/contract';
+import { type Finding, titleOf } from '@starling/monitor/api';
 import { plainRowsOf } from '../domain/plain-words.ts';
 import RowLines from './incident/RowLines.vue';
 

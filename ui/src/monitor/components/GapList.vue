@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Gaps with their remedies, and the commands for this installation. */
-import { type GapInfo, groupBy, placeOfGap, printable, stepsOfGap, timeOf } from '@starling/contract';
+import { groupBy, printable, timeOf } from '@starling/contract';
+import { type GapInfo, placeOfGap, stepsOfGap } from '@starling/monitor/api';
 import { computed } from 'vue';
 import { usePolicyEditing } from '../stores/policy.ts';
 import CodeText from './incident/CodeText.vue';

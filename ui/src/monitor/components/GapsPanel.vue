@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Lists what is not watched, with the remedies. The list opens by itself when a gap needs attention. */
 import { computed, defineAsyncComponent, ref } from 'vue';
-import { countGaps, describeGapCount, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { countGaps, describeGapCount } from '@starling/monitor/api';
 import { fetchCoverage } from '../api/expectations.ts';
 import { isNotFound } from '../../api/rest.ts';
 import { formatCount } from '../../domain/format.ts';

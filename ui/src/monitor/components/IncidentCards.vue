@@ -1,16 +1,15 @@
 <script setup lang="ts">
 /** What needs attention: a card for each incident, or for a cause that many machines share. */
 import { computed, defineAsyncComponent, ref } from 'vue';
+import { groupBy, printable } from '@starling/contract';
 import {
   type Finding,
   firstCommandOf,
-  groupBy,
   isOwnCheck,
   isPartOfCause,
   namesOfAffected,
-  printable,
   victimsBeyondTitle,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { type AttentionItem, ownCheckNotesOf, victimRowsOf } from '../domain/attention.ts';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
 import { formatCount, formatSince } from '../../domain/format.ts';

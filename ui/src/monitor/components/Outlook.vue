@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** What is worth knowing beside the open incidents: the last incident, recent changes, and without an outage what runs out next. */
 import { computed } from 'vue';
-import { type CheckInfo, diskOfResource, formatSpan, printable } from '@starling/contract';
+import { formatSpan, printable } from '@starling/contract';
+import { type CheckInfo, diskOfResource } from '@starling/monitor/api';
 import { fetchNodes } from '../../api/rest.ts';
 import { certificateText } from '../domain/check-rows.ts';
 import { type KnownNode, nameOf, readingsOf } from '../../domain/network-view.ts';

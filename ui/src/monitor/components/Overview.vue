@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The first screen. It answers three questions: is anything broken, what runs here, and how do the machines talk? */
 import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
-import { allWorkloadsOf, compareNumerically, printable } from '@starling/contract';
+import { compareNumerically, printable } from '@starling/contract';
+import { allWorkloadsOf } from '@starling/monitor/api';
 import { dependencyMapOf } from '../domain/dependency-map.ts';
 import { hasWords } from '../domain/incident-text.ts';
 import { graphOfNamespace, isCheckOfNamespace } from '../domain/namespace-view.ts';

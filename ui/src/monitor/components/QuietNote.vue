@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Says why findings send no message. Shows nothing if one of the findings or of their victims alerts. */
-import { explainQuiet, type Finding } from '@starling/contract';
+import { explainQuiet, type Finding } from '@starling/monitor/api';
 import { computed } from 'vue';
 import { useNetwork } from '../../stores/network.ts';
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Says that findings are silenced, and offers to undo that. Shows nothing if none of them is. */
-import { describeSilence, type Finding } from '@starling/contract';
+import { describeSilence, type Finding } from '@starling/monitor/api';
 import { computed, defineAsyncComponent } from 'vue';
 import { formatCount, formatDateTime } from '../../domain/format.ts';
 import { usePage } from '../../stores/page.ts';

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The buttons that end the silences, and remove the mutes, of some findings. A maintenance window has no button. */
-import { type Finding, muteNameOf, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { type Finding, muteNameOf } from '@starling/monitor/api';
 import { computed, ref } from 'vue';
 import { useAction } from '../../stores/action.ts';
 import { usePage } from '../../stores/page.ts';

@@ -1,4 +1,4 @@
-import { inState } from '@starling/contract';
+import { inState } from '@starling/monitor/api';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { rejectionReasons } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';

@@ -1,21 +1,18 @@
 /** The list "Needs attention": the findings by machine or by shared cause, then hints. */
+import { compareNames, groupBy, nounOfMembers, printable } from '@starling/contract';
 import {
-  compareNames,
   describeBelowTitle,
   describeFinding,
+  describeIncidentTitle,
   describeInRow,
   describePredicate,
-  describeIncidentTitle,
   type Finding,
-  groupBy,
   groupByIncident,
   namesOfAffected,
-  nounOfMembers,
-  printable,
   startOf,
   titleOf,
   traitsOf,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { rejectionAdvice } from '@starling/monitor/members/presence/rejections';
 import { type FindingRow, findingRowsOf } from './finding-rows.ts';
 import { formatCount, formatMetric, formatSpan } from '../../domain/format.ts';

@@ -1,5 +1,6 @@
 /** Selects the changes that a chart marks: the changes of the services, sites or machines that it draws. */
-import { type Change, printable, type SeriesResponse } from '@starling/contract';
+import { printable, type SeriesResponse } from '@starling/contract';
+import type { Change } from '@starling/monitor/api';
 import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
 import type { PlotTick } from '../../domain/chart-content.ts';
 import { type SeriesQuestion, valuesInFilter } from '../../domain/series-question.ts';

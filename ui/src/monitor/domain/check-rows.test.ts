@@ -1,4 +1,4 @@
-import type { CheckInfo } from '@starling/contract';
+import type { CheckInfo } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { availabilityText, certificateText, describeStrip, isNamedAfterContainer, runsOf } from './check-rows.ts';
 import { formatSince } from '../../domain/format.ts';

@@ -1,5 +1,6 @@
 /** The words and the strips of checks. */
-import { type CheckInfo, type ChecksResponse, dayMs, declarerOf } from '@starling/contract';
+import { dayMs } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, declarerOf } from '@starling/monitor/api';
 import { formatSince } from '../../domain/format.ts';
 
 /** What each digit of a strip stands for. */

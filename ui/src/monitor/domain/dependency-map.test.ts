@@ -1,4 +1,4 @@
-import { firstCommandOf, type Finding } from '@starling/contract';
+import { type Finding, firstCommandOf } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { layoutPicture } from './dependency-layout.ts';
 import { type DependencyMap, dependencyMapOf, partOfMap } from './dependency-map.ts';

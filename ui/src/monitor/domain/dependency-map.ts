@@ -2,7 +2,8 @@
  * Condenses the graph of what needs what into the picture. A box is a service, and a frame is its machine or its Kubernetes
  * namespace. An incident marks boxes and arrows that exist anyway.
  */
-import { compareNames, factsOf, type Finding, groupBy, groupByIncident, isOnlyLead } from '@starling/contract';
+import { compareNames, groupBy } from '@starling/contract';
+import { factsOf, type Finding, groupByIncident, isOnlyLead } from '@starling/monitor/api';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
 import type { Edge, ServiceGraph } from '@starling/monitor/core/causes/service-graph';

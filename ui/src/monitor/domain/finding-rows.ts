@@ -2,7 +2,8 @@
  * Arranges findings in the rows of the list "Needs attention". The findings of one machine stand together, and a cause that
  * many machines share has a single row.
  */
-import { type Finding, groupBy, groupByCause, groupByIncident, isLossOfAllSenders } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { type Finding, groupByCause, groupByIncident, isLossOfAllSenders } from '@starling/monitor/api';
 
 export interface FindingRow {
   /** `machine`: the findings belong to one machine. `cause`: the findings are all the findings of their cause. */

@@ -1,5 +1,6 @@
 /** Turns the record `services` of a host into the rows of its table. */
-import { decodeUnit, type Finding, printable, toneOfHostService } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { decodeUnit, type Finding, toneOfHostService } from '@starling/monitor/api';
 import { cpuText, memoryText } from './service-rows.ts';
 import type { Severity } from '../../domain/timeline.ts';
 

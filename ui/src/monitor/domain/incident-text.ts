@@ -1,5 +1,6 @@
 /** The words and the time window in which the web UI shows an incident. */
-import { dayMs, describeFinding, formatSpan, type IncidentInfo, type WholeIncident } from '@starling/contract';
+import { dayMs, formatSpan } from '@starling/contract';
+import { describeFinding, type IncidentInfo, type WholeIncident } from '@starling/monitor/api';
 
 const outcomeTexts: Readonly<Record<string, string>> = {
   open: 'still open',

@@ -5,7 +5,7 @@ import {
   incidentIdOfFinding as idAt,
   type IncidentInfo,
   type IncidentsResponse,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { type NetworkView, stateSeconds } from '../../domain/network-view.ts';
 import { pageTimeOf } from '../../domain/timeline.ts';
 

@@ -1,5 +1,6 @@
 /** Finds the silences that select a machine, whether or not the machine has a finding. */
-import type { NodeSummary, Silence, SilencesResponse } from '@starling/contract';
+import type { NodeSummary } from '@starling/contract';
+import type { Silence, SilencesResponse } from '@starling/monitor/api';
 
 type Machine = Pick<NodeSummary, 'id' | 'name' | 'labels'>;
 

@@ -1,5 +1,5 @@
 /** Narrows the graph and the checks to one Kubernetes namespace. */
-import { type CheckInfo, declarerOf, type Finding } from '@starling/contract';
+import { type CheckInfo, declarerOf, type Finding } from '@starling/monitor/api';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
 
 /** Returns the `namespace/name` of a workload or a Service, given the id of its subject. */

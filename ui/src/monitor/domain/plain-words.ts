@@ -1,5 +1,5 @@
 /** Words for the first screens, written from facts, for a reader who does not know Starling's terms. */
-import { decodeOwner, type Finding, type IncidentRow, type RowOptions, rowsOfIncident } from '@starling/contract';
+import { decodeOwner, type Finding, type IncidentRow, type RowOptions, rowsOfIncident } from '@starling/monitor/api';
 
 /** Returns the program behind a port. The bare number of a user, as in `user 64741`, tells a reader nothing. */
 export function plainOwnerOf(owner: string): string {

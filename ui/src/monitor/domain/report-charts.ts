@@ -1,5 +1,6 @@
 /** Turns the charts that an incident has kept into plots. */
-import { isRatio, type ReportChart } from '@starling/contract';
+import { isRatio } from '@starling/contract';
+import type { ReportChart } from '@starling/monitor/api';
 import type { PlotBand, PlotContent, PlotTick } from '../../domain/chart-content.ts';
 
 const labels: Readonly<Record<string, string>> = { failing: 'failing', requests: 'requests' };

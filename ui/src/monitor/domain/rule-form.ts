@@ -8,12 +8,11 @@ import {
   readFilter,
   replicaLabel,
   replicaNumberLabel,
-  type RuleFields,
-  type RuleSetting,
   type SeriesMetricInfo,
   splitMetricId,
   withoutTag,
 } from '@starling/contract';
+import type { RuleFields, RuleSetting } from '@starling/monitor/api';
 import type { Rule } from '@starling/monitor/core/rules/rule';
 import { isShare, rangeOf } from '@starling/monitor/core/rules/rule-doubts';
 

@@ -1,5 +1,6 @@
 /** Presents the node's list of services. */
-import { decodeUnit, printable, type ServiceStatus } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { decodeUnit, type ServiceStatus } from '@starling/monitor/api';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
 import { formatQuantity, formatSince } from '../../domain/format.ts';
 

@@ -1,5 +1,5 @@
 /** Finds the subjects of the graph that make up one service, and the services above and below it. */
-import { partsOfServices } from '@starling/contract';
+import { partsOfServices } from '@starling/monitor/api';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
 
 type Subject = Graph['subjects'][number];

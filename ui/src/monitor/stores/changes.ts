@@ -1,6 +1,7 @@
 /** The changes of all machines in the last week, or in the longer time that a chart shows, newest first. */
 import { computed, type ComputedRef } from 'vue';
-import { type Change, dayMs } from '@starling/contract';
+import { dayMs } from '@starling/contract';
+import type { Change } from '@starling/monitor/api';
 import { fetchRecentChanges } from '../../api/rest.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
 import type { HistoryWindow } from '../../stores/machine-history.ts';

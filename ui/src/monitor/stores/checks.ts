@@ -1,5 +1,5 @@
 /** The checks of the network, including the built-in checks of Kubernetes. */
-import type { ChecksResponse, Finding } from '@starling/contract';
+import type { ChecksResponse, Finding } from '@starling/monitor/api';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { fetchChecks } from '../../api/rest.ts';
 import { useNetwork } from '../../stores/network.ts';

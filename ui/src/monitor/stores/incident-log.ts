@@ -1,6 +1,7 @@
 /** Reads the past from the node whose view is shown, for the timeline and for the page of a machine. */
 import { computed, type ComputedRef, type Ref } from 'vue';
-import { compileValidator, type Finding, schemas } from '@starling/contract';
+import { compileValidator, schemas } from '@starling/contract';
+import { type Finding, monitorSchemas } from '@starling/monitor/api';
 import { refDebounced, refThrottled } from '@vueuse/core';
 import { fetchEvents, fetchIncidents, isNotFound } from '../../api/rest.ts';
 import { type DatedIncident, datedIncidents, withPresentFindings } from '../domain/logged-incidents.ts';
@@ -17,7 +18,7 @@ export interface ShownIncidents {
   readonly isUnsupported: ComputedRef<boolean>;
 }
 
-const isIncident = compileValidator(schemas.incident);
+const isIncident = compileValidator(monitorSchemas.incident);
 const isEvent = compileValidator(schemas.timelineEvent);
 /** A node that has just started learns of the others within seconds. */
 const settleMs = 3_000;

@@ -1,5 +1,6 @@
 /** The incidents of the node whose view is shown. */
-import { apiRoutes, compileValidator, type IncidentsResponse, type WholeIncidentsResponse } from '@starling/contract';
+import { compileValidator } from '@starling/contract';
+import { type IncidentsResponse, monitorRoutes, type WholeIncidentsResponse } from '@starling/monitor/api';
 import { fetchWholeIncidents, GatewayApiError } from '../../api/rest.ts';
 import { pageTimeOf } from '../../domain/timeline.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
@@ -13,7 +14,7 @@ export type Dated<Answer> = Answer & { readonly pageMsOf: (time: string) => numb
 /** A list makes the node read the history of every node, so the list is requested less often than one incident. */
 const listIntervalMs = 60_000;
 
-const isList = compileValidator(apiRoutes.listWholeIncidents.response);
+const isList = compileValidator(monitorRoutes.listWholeIncidents.response);
 
 export function useIncidentList(intervalMs = listIntervalMs): Poll<Dated<WholeIncidentsResponse>> {
   const network = useNetwork();

@@ -1,15 +1,14 @@
 /** The policy of the node whose view is shown, and the edits that the buttons make to it. */
 import { computed, type ComputedRef, type Ref, ref } from 'vue';
+import type { EditInstructions, Session } from '@starling/contract';
 import {
-  type EditInstructions,
   instructionsFor,
+  monitorPaths,
   muteSectionOf,
-  paths,
   type PolicyEdit,
   type PolicyPlace,
   type PolicyResponse,
-  type Session,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { fetchSession, type GatewayApiError, isNotFound, request, urlOf } from '../../api/rest.ts';
 import { usePage } from '../../stores/page.ts';
 import { usePoll } from '../../stores/poll.ts';
@@ -47,7 +46,7 @@ const editCount = ref(0);
 export function usePolicyEditing(): PolicyEditing {
   const page = usePage();
   const fetchPolicy = (): Promise<Partial<PolicyResponse>> =>
-    request<PolicyResponse>(urlOf(paths.policy, page.from)).catch((cause: unknown) =>
+    request<PolicyResponse>(urlOf(monitorPaths.policy, page.from)).catch((cause: unknown) =>
       isNotFound(cause) ? {} : Promise.reject(cause as Error),
     );
   const { answer, error } = usePoll({
@@ -76,7 +75,7 @@ export function usePolicyEditing(): PolicyEditing {
     refresh,
     send: async (edit) => {
       try {
-        await request(urlOf(paths.policyEdits, page.from, { edit: JSON.stringify(edit) }), 'POST');
+        await request(urlOf(monitorPaths.policyEdits, page.from, { edit: JSON.stringify(edit) }), 'POST');
         unconfirmedName.value = null;
       } catch (cause) {
         const { name } = edit.action === 'mute' ? edit.mute : edit;

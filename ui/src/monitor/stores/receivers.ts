@@ -1,6 +1,6 @@
 /** The receivers of all senders, from the metrics that each sender publishes about them. */
 import { computed, type ComputedRef } from 'vue';
-import { isHeartbeatSink } from '@starling/contract';
+import { isHeartbeatSink } from '@starling/monitor/api';
 import { fetchMetric, isNotFound } from '../../api/rest.ts';
 import { nameOf } from '../../domain/network-view.ts';
 import { type ReceiverSummary, type SenderReceiver, summarizeReceivers } from '../domain/receivers.ts';

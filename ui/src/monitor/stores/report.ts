@@ -1,11 +1,6 @@
 /** The report of one incident, from the node whose view is shown. */
-import {
-  apiRoutes,
-  compileValidator,
-  type Finding,
-  type IncidentInfo,
-  type IncidentReportResponse,
-} from '@starling/contract';
+import { compileValidator } from '@starling/contract';
+import { type Finding, type IncidentInfo, type IncidentReportResponse, monitorRoutes } from '@starling/monitor/api';
 import { ref } from 'vue';
 import { fetchIncident, fetchIncidentReport, GatewayApiError, isNotFound } from '../../api/rest.ts';
 import { type Dated, dated } from './incidents.ts';
@@ -20,8 +15,8 @@ export interface ShownReport extends Dated<IncidentReportResponse> {
 }
 
 const intervalMs = 10_000;
-const isIncident = compileValidator(apiRoutes.getIncident.response);
-const isReport = compileValidator(apiRoutes.getIncidentReport.response);
+const isIncident = compileValidator(monitorRoutes.getIncident.response);
+const isReport = compileValidator(monitorRoutes.getIncidentReport.response);
 
 export function useReport(id: string): Poll<ShownReport> & { readonly refresh: () => void } {
   const page = usePage();

@@ -1,5 +1,5 @@
 /** The changes and the series that the node has selected for one service. */
-import type { ServicePast } from '@starling/contract';
+import type { ServicePast } from '@starling/monitor/api';
 import { fetchServicePast } from '../../api/rest.ts';
 import { sinceOf } from './changes.ts';
 import type { HistoryWindow } from '../../stores/machine-history.ts';

@@ -1,6 +1,6 @@
 /** The node's list of everything that runs in the network. */
 import { computed, type ComputedRef } from 'vue';
-import type { apiRoutes, ServicesResponse } from '@starling/contract';
+import type { monitorRoutes, ServicesResponse } from '@starling/monitor/api';
 import { isNotFound, request, urlOf } from '../../api/rest.ts';
 import { type ServiceRow, serviceRowOf } from '../domain/service-rows.ts';
 import { pageTimeOf } from '../../domain/timeline.ts';
@@ -25,7 +25,7 @@ type Selection = { readonly name: string } | { readonly subject: string } | Reco
 type List = Pick<ServicesResponse, 'caveats' | 'isTruncated'> & { readonly rows: readonly ServiceRow[] };
 
 /** Importing the route itself would add the schemas of all routes to the first load. */
-const path: (typeof apiRoutes)['listServices']['path'] = '/v1/services/status';
+const path: (typeof monitorRoutes)['listServices']['path'] = '/v1/services/status';
 
 /** @param selection returns null while no list is wanted */
 export function useServices(selection: () => Selection | null = () => ({})): Services {

@@ -1,5 +1,5 @@
 /** The silences of the network. A change by this page shows at once in each list. */
-import type { SilencesResponse } from '@starling/contract';
+import type { SilencesResponse } from '@starling/monitor/api';
 import { type Ref, ref } from 'vue';
 import { addSilence, cancelSilence, fetchSilences, type GatewayApiError } from '../../api/rest.ts';
 import { useNetwork } from '../../stores/network.ts';

@@ -1,5 +1,6 @@
 /** `starling ack`: says that somebody works on an incident. */
-import { describeFinding, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeFinding } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

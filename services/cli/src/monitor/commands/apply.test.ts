@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PolicyResponse } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../../cluster/free-ports.ts';
 import { HostFolder } from '../../hosts/host-folder.ts';

@@ -1,15 +1,6 @@
 /** `starling changes` lists the journals of the machines, and `starling mark` adds a change to them. */
-import {
-  type Change,
-  type ChangesResponse,
-  csvCell,
-  listOf,
-  ownerOfName,
-  packagesOf,
-  parseTimeAgo,
-  printable,
-  printableJson,
-} from '@starling/contract';
+import { csvCell, listOf, parseTimeAgo, printable, printableJson } from '@starling/contract';
+import { type Change, type ChangesResponse, ownerOfName, packagesOf } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags, requestIdFlag } from '../../gateway-client.ts';

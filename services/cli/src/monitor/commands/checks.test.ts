@@ -1,4 +1,4 @@
-import type { CheckInfo, ChecksResponse } from '@starling/contract';
+import type { CheckInfo, ChecksResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { checksCsv, formatChecks, formatUnwatched } from './checks.ts';
 

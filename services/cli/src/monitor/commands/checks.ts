@@ -1,6 +1,7 @@
 /** `starling checks`: the state of each check of the policy. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type CheckInfo, type ChecksResponse, csvCell, describePlace, listOf, printable } from '@starling/contract';
+import { csvCell, describePlace, listOf, printable } from '@starling/contract';
+import type { CheckInfo, ChecksResponse } from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';

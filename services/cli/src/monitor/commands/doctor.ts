@@ -1,18 +1,15 @@
 /** `starling doctor`: what is watched, what is not, and whether messages get out. */
+import { type EditInstructions, formatTimestamp, groupBy, printable } from '@starling/contract';
 import {
   countGaps,
   type CoverageResponse,
   describeGapCount,
-  type EditInstructions,
-  formatTimestamp,
+  type GapInfo,
+  placeOfGap,
   type PolicyPlace,
   stepOfCheck,
   stepsOfGap,
-  type GapInfo,
-  groupBy,
-  placeOfGap,
-  printable,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

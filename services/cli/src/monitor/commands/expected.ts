@@ -1,5 +1,6 @@
 /** `starling expected` lists what machines are expected to have, and `starling retire` ends an expectation. */
-import { compareNames, type ExpectationsResponse, listOf, printable } from '@starling/contract';
+import { compareNames, listOf, printable } from '@starling/contract';
+import type { ExpectationsResponse } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

@@ -1,4 +1,4 @@
-import type { IncidentInfo, IncidentResponse } from '@starling/contract';
+import type { IncidentInfo, IncidentResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { answerOf } from '@starling/monitor/past/reports/report';

@@ -1,12 +1,11 @@
 /** `starling incidents`: what went wrong in the last month, and one incident with advice. */
+import { csvCell, formatSpan, printable } from '@starling/contract';
 import {
-  csvCell,
   describeAcknowledgementInFull,
   describeBelowTitle,
   describeExamined,
   describeFinding,
   type ExaminedService,
-  formatSpan,
   type IncidentInfo,
   type IncidentReport,
   type IncidentResponse,
@@ -19,9 +18,8 @@ import {
   linesOfRow,
   type OwnerFilter,
   parseIncidentId,
-  printable,
   wholeIncidentsOf,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags, requestIdFlag } from '../../gateway-client.ts';

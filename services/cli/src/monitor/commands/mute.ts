@@ -1,25 +1,22 @@
 /** `starling mute`: stops the messages about a finding for good, by an entry in the policy. It also lists and removes mutes. */
+import { type NodeSummary, paths, printable, schemas, type Session } from '@starling/contract';
 import {
   describeMute,
   instructionsFor,
   isAboutPolicyItem,
   linesOfEdit,
+  monitorPaths,
+  monitorRoutes,
   type Mute,
   muteNameOf,
-  muteSectionOf,
   type MuteScope,
+  muteSectionOf,
   nameMute,
-  type NodeSummary,
   parseIncidentId,
-  paths,
   type PolicyEdit,
   type PolicyResponse,
-  printable,
   proposeMute,
-  apiRoutes,
-  schemas,
-  type Session,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { findDoubts, readPolicy } from '@starling/monitor/policy';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
@@ -179,8 +176,8 @@ async function makeEdit(
     const { lead, text } = instructionsFor(edit, before, section);
     if (canEditPolicy !== true)
       throw new CommandError(`This command cannot change the policy from here. ${lead}\n\n${text}`);
-    const path = paths.policyEdits + api.search({ edit: JSON.stringify(edit) });
-    if (!isDryRun) await fetchFrom(api.url, path, apiRoutes.getPolicy.response, 'POST');
+    const path = monitorPaths.policyEdits + api.search({ edit: JSON.stringify(edit) });
+    if (!isDryRun) await fetchFrom(api.url, path, monitorRoutes.getPolicy.response, 'POST');
     print(edit.action === 'mute' ? linesOfEdit(edit, section).map((line) => `+ ${line}`) : [`- ${edit.name}`]);
     print(dryRunLines);
   } else {

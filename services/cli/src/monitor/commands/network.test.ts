@@ -1,4 +1,4 @@
-import type { NetworkResponse } from '@starling/contract';
+import type { NetworkResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { formatNetwork } from './network.ts';
 

@@ -1,5 +1,6 @@
 /** `starling network`: what is wrong between the nodes, and loss and round trip by zone and by node. */
-import { compareNames, describeGroup, formatMetric, type NetworkResponse, printable } from '@starling/contract';
+import { compareNames, formatMetric, printable } from '@starling/contract';
+import { describeGroup, type NetworkResponse } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

@@ -1,5 +1,6 @@
 /** `starling notify test`: sends a sample message through a node. */
-import { listOf, printable, type ReceiversResponse } from '@starling/contract';
+import { listOf, printable } from '@starling/contract';
+import type { ReceiversResponse } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

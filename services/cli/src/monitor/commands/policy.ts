@@ -1,5 +1,6 @@
 /** `starling policy`: prints the policy in force. */
-import { type PolicyResponse, printable, printableJson } from '@starling/contract';
+import { printable, printableJson } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 import { policySchema } from '@starling/monitor/policy';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';

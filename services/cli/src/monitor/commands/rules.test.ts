@@ -1,4 +1,4 @@
-import type { RulesResponse } from '@starling/contract';
+import type { RulesResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { formatRules } from './rules.ts';
 

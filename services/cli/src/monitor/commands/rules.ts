@@ -1,5 +1,6 @@
 /** `starling rules`: the rules of a node, and what each of them matches now. */
-import { printable, type RuleInfo, type RulesResponse } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { RuleInfo, RulesResponse } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

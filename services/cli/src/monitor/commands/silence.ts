@@ -1,5 +1,6 @@
 /** `starling silence`: mutes notifications for a time, and lists and cancels silences. */
-import { describePerson, printable, type SilencesResponse } from '@starling/contract';
+import { describePerson, printable } from '@starling/contract';
+import type { SilencesResponse } from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags, requestIdFlag } from '../../gateway-client.ts';

@@ -1,4 +1,6 @@
-import { happened, inState, type NodesResponse, type NodeSummary, type Peer } from '@starling/contract';
+import type { NodeSummary, Peer } from '@starling/contract';
+import type { MonitorNodesResponse } from '@starling/monitor/api';
+import { happened, inState } from '@starling/monitor/api';
 import { completeFinding, type FindingDraft } from '@starling/monitor/core/findings/finder';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { Graph } from '@starling/monitor/core/causes/graph';
@@ -28,7 +30,7 @@ const node = (name: string): NodeSummary => ({
   slowSampleTime: null,
   view: null,
 });
-const answer = (...names: string[]): NodesResponse => ({
+const answer = (...names: string[]): MonitorNodesResponse => ({
   asOf: { node: id, name: names[0] as string, time: '2026-11-30T00:00:00Z' },
   counts: { alive: names.length, suspect: 0, failed: 0, left: 0 },
   agreement: { agreeing: 1, total: 2, views: 1 },

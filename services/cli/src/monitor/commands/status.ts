@@ -1,42 +1,42 @@
 /** `starling status`: whether the network is whole, what needs attention, and a table of the nodes. */
 import {
   compareNames,
+  describeMixedVersions,
+  describeTelemetryOnly,
+  disagreementText,
+  fallbackText,
+  type GatewayStatus,
+  groupBy,
+  groupByVersion,
+  nounOfMembers,
+  listOf,
+  paths,
+  type PeersResponse,
+  printable,
+  printableJson,
+  tcpReasonTexts,
+} from '@starling/contract';
+import { type MonitorDisagreement, type MonitorNodesResponse, monitorSchemas } from '@starling/monitor/api';
+import {
+  countGaps,
   describeAcknowledgement,
   describeAlsoAffected,
-  countGaps,
   describeGapCount,
   describeOpening,
   describeQuietReason,
   describeSilence,
-  describeMixedVersions,
-  describeTelemetryOnly,
-  type Disagreement,
-  disagreementText,
   explainQuiet,
-  fallbackText,
   type Finding,
   type FindingGroup,
   findingsOwnedBy,
   firstCommandOf,
-  type GatewayStatus,
-  groupBy,
   groupByIncident,
-  groupByVersion,
   headlineOf,
-  nounOfMembers,
   linesOfRow,
-  listOf,
-  type NodesResponse,
-  paths,
-  type PeersResponse,
   namesOfAffected,
-  printable,
-  printableJson,
   rowsOfIncident,
-  schemas,
   sortFindings,
-  tcpReasonTexts,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { runningElsewhere, withOtherSides } from '@starling/monitor/members/links/other-sides';
 import { ApiClient } from '../../api-client.ts';
@@ -108,12 +108,15 @@ export const status = defineCommand({
 });
 
 /** Asks the gateway what the other sides of a partition see, if nodes are absent. */
-async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Promise<Disagreement | null> {
+async function fetchDisagreement(
+  gateway: string,
+  { counts }: MonitorNodesResponse,
+): Promise<MonitorDisagreement | null> {
   if (isHostFolder(gateway) || counts.suspect + counts.failed === 0) return null;
-  return fetchFrom<{ disagreement: Disagreement | null }>(
+  return fetchFrom<{ disagreement: MonitorDisagreement | null }>(
     gateway,
     paths.disagreement,
-    schemas.disagreementResponse,
+    monitorSchemas.disagreementResponse,
   ).then(
     ({ disagreement }) => disagreement,
     () => null,
@@ -131,7 +134,7 @@ async function fetchScope(api: ApiClient): Promise<string | null> {
 
 /** Says on stderr whose view it is while the designated node does not answer. */
 async function explainFallback(gateway: string, now: string): Promise<void> {
-  const { fallback } = await fetchFrom<GatewayStatus>(gateway, paths.gateway, schemas.gatewayStatus);
+  const { fallback } = await fetchFrom<GatewayStatus>(gateway, paths.gateway, monitorSchemas.gatewayStatus);
   if (fallback !== null) process.stderr.write(`${fallbackText(fallback, (iso) => timeOf(iso, now))}\n`);
 }
 
@@ -140,10 +143,10 @@ async function explainFallback(gateway: string, now: string): Promise<void> {
  * characters are replaced.
  */
 export function formatStatus(
-  { asOf, agreement, nodes }: NodesResponse,
+  { asOf, agreement, nodes }: MonitorNodesResponse,
   findings: readonly Finding[],
   rows: number,
-  disagreement: Disagreement | null = null,
+  disagreement: MonitorDisagreement | null = null,
   scope: string | null = null,
   replicaCpu: ReadonlyMap<string, number> = new Map(),
 ): string {

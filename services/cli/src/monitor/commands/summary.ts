@@ -1,15 +1,13 @@
 /** `starling summary`: what happened last night, or in any other span of time. */
+import { formatLocalPeriod, printable, readSpan } from '@starling/contract';
 import {
   describeMessageOf,
   describeSummarySpan,
-  formatLocalPeriod,
-  titleOfEntry,
-  printable,
-  readSpan,
   type SummaryEntry,
   type SummaryResponse,
   summarySentenceOf,
-} from '@starling/contract';
+  titleOfEntry,
+} from '@starling/monitor/api';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';

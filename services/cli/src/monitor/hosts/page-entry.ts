@@ -1,6 +1,6 @@
 /** Tells a running network where its web UI is. */
 import { lookup } from 'node:dns/promises';
-import type { PageResponse } from '@starling/contract';
+import type { PageResponse } from '@starling/monitor/api';
 import {
   pageAddressCodec,
   pageAddressLimits,

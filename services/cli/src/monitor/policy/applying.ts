@@ -1,6 +1,7 @@
 /** Signs a policy with the operator key, and waits until the nodes confirm it. */
-import { helmStepForFile, helmUpgrade, type PolicyResponse, printable, printableJson } from '@starling/contract';
+import { helmUpgrade, printable, printableJson } from '@starling/contract';
 import { signEntry } from '@starling/gossip/format';
+import { helmStepForFile, type PolicyResponse } from '@starling/monitor/api';
 import {
   findDoubts,
   type Item,

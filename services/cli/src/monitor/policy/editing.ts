@@ -1,12 +1,7 @@
 /** Edits the policy in force or a policy file, and applies the result. The commands `check`, `mute` and `rules` share this. */
 import { accessSync, constants } from 'node:fs';
-import {
-  describeReferences,
-  instructionsFor,
-  type PolicyEdit,
-  type PolicyResponse,
-  printable,
-} from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeReferences, instructionsFor, type PolicyEdit, type PolicyResponse } from '@starling/monitor/api';
 import {
   additionsAfterEdit,
   type Item,

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import type { EditorRequest } from '@starling/contract';
+import type { EditorRequest } from '@starling/monitor/api';
 import { type Policy, policyKind, readPolicy } from '@starling/monitor/policy';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { OperatorFolder } from '../../hosts/operator-folder.ts';

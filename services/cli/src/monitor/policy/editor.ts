@@ -4,17 +4,16 @@
  */
 import { chmodSync, chownSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import { compileValidator, printable } from '@starling/contract';
 import {
-  compileValidator,
   type EditorRequest,
   type EditorResponse,
   muteSchema,
   type PolicyEdit,
-  printable,
   type RuleFields,
   ruleFieldsSchema,
   ruleSettingSchema,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import {
   addCheck,
   addMute,

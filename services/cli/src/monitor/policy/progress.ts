@@ -1,4 +1,5 @@
-import { type PolicyResponse, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 
 const maxNames = 20;
 const pendingWords = {

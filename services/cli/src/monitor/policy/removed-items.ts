@@ -1,5 +1,6 @@
 /** A policy file replaces the whole policy, except for what a command or a button has added since the last file. */
-import { type PolicyResponse, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 import {
   additionsIn,
   copyItem,

@@ -1,5 +1,6 @@
 /** `starling rules set` and `starling rules remove`: edit a rule of the policy, and apply the policy. */
-import { patternsOf, printable, readFilter, type RuleFields } from '@starling/contract';
+import { patternsOf, printable, readFilter } from '@starling/contract';
+import type { RuleFields } from '@starling/monitor/api';
 import { removeRule, setRule } from '@starling/monitor/policy';
 import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 
 /** Returns true if a finding about real requests includes the requests to the site of a probe's finding. */
 export function countsSiteOf(requests: Finding, probe: Finding): boolean {

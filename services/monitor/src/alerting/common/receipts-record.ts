@@ -1,5 +1,5 @@
 /** The wire format in which senders tell each other which receiver has taken which message (PROTOCOL 4.10). */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { kindNumbers } from '../../manifest.ts';

@@ -1,4 +1,4 @@
-import { type Finding, placeOfGap } from '@starling/contract';
+import { type Finding, placeOfGap } from '@starling/monitor/api';
 import { Registry } from 'prom-client';
 import { expect, it } from 'vitest';
 import {

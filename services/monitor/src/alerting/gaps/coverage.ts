@@ -1,21 +1,23 @@
 /** Joins the gaps of all sources into one list, and words the answers of `/v1/coverage` and `/v1/scope`. */
 import {
   countMembers,
-  countOf,
-  type CoverageResponse,
   dayMs,
-  type Finding,
   formatCount,
   formatRoundSpan,
-  type GapInfo,
   isReplica,
   listOf,
   type NodeStatus,
   nounOfMembers,
   printable,
-  type RouteHandlers,
-  type ScopeResponse,
 } from '@starling/contract';
+import {
+  countOf,
+  type CoverageResponse,
+  type Finding,
+  type GapInfo,
+  type MonitorRouteHandlers,
+  type ScopeResponse,
+} from '@starling/monitor/api';
 import type { Authority } from '@starling/runtime/certificates';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
@@ -265,7 +267,7 @@ export class Coverage {
   }
 }
 
-export function coverageHandlers(sources: CoverageSources): Pick<RouteHandlers, 'getCoverage' | 'getScope'> {
+export function coverageHandlers(sources: CoverageSources): Pick<MonitorRouteHandlers, 'getCoverage' | 'getScope'> {
   return { getCoverage: () => new Coverage(sources).describe(), getScope: () => new Coverage(sources).scope() };
 }
 

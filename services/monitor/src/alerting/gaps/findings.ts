@@ -1,5 +1,6 @@
 /** Turns the losses of all nodes into warnings. */
-import { gapReasonOf, groupBy, listOf, placeOfGap } from '@starling/contract';
+import { groupBy, listOf } from '@starling/contract';
+import { gapReasonOf, placeOfGap } from '@starling/monitor/api';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { entrancesKind } from '../../records/entrances/record.ts';

@@ -1,6 +1,7 @@
 /** The entry of the list of gaps, and its form for people. */
-import { type GapInfo, gapReasonOf, groupBy, printable } from '@starling/contract';
+import { groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { type GapInfo, gapReasonOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 
 const states = ['failing', 'open', 'accepted'] as const;

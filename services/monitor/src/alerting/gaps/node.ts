@@ -11,8 +11,9 @@
  * (services/telemetry/src/records/blind-spots.ts, traffic/entrances/site-losses.ts), and every node makes one warning of the marked gaps that have
  * one reason (findings.ts). A new reason is one row of `gapReasons` in the contract.
  */
-import { countGaps, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
+import { gapReasonOf, countGaps } from '@starling/monitor/api';
 import { noteUngossiped } from './ungossiped.ts';
 import type { SightMemory } from '@starling/telemetry/records/blind-spots';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
@@ -63,7 +64,8 @@ export const coverageFeature: Provider<NoSettings, OwnNeeds, Offers> = {
         return state.save();
       });
     };
-    state.track(context.startBlindSpots({ clock, scheduler, onChange }, state.loaded));
+    const isAccepted = (reasonName: string): boolean => gapReasonOf(reasonName).class === 'accepted';
+    state.track(context.startBlindSpots({ clock, scheduler, onChange, isAccepted }, state.loaded));
     const sources: CoverageSources = {
       network,
       policy,

@@ -1,5 +1,5 @@
 /** Relates the declared sites to the checks of the policy: a check closes a gap of its site, and a public name should have one. */
-import { type GapInfo, gapReasonOf } from '@starling/contract';
+import { type GapInfo, gapReasonOf } from '@starling/monitor/api';
 import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
 import { isDomainName, isPublicDomainName } from '../../records/entrances/public-name.ts';
 import type { Gap } from './gap.ts';

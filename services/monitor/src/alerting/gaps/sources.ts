@@ -1,15 +1,7 @@
 /** Derives the gaps from what the nodes already publish. Each function reads one source. */
-import {
-  factsOf,
-  type Finding,
-  isExpected,
-  isReplica,
-  kubernetesClusterOf,
-  type MetricInfo,
-  type Mute,
-  quietReasons,
-} from '@starling/contract';
+import { isExpected, isReplica, kubernetesClusterOf, type MetricInfo } from '@starling/contract';
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
+import { factsOf, type Finding, type Mute, quietReasons } from '@starling/monitor/api';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
 import { coreSubjects } from '../../records/gap-subjects.ts';
 import { isPresent } from '@starling/telemetry/members/find-node';

@@ -2,8 +2,8 @@
  * Recognizes that the line of this sender was broken: another sender returns without having restarted, and no receiver could
  * be reached meanwhile. That other sender has told people of the lost site, so this sender has nothing to add.
  */
-import { type Finding, startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import { type Finding, startMsOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { cutKind } from '../../records/cut-record.ts';

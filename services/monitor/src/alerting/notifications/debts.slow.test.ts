@@ -1,5 +1,5 @@
 /** These tests check that each receiver gets every alert and its end, whichever sender has begun the message. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { readPolicy } from '../../core/policy/policy.ts';

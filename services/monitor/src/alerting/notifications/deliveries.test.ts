@@ -1,5 +1,5 @@
-import type { Finding } from '@starling/contract';
 import { fromHex } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { Deliveries } from './deliveries.ts';

@@ -1,6 +1,7 @@
 /** Works out who was notified about each finding, from what the notifying nodes publish about their sent messages. */
-import { type Finding, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
 import { BoundedMap, type NodeId, toHex } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import type { Notified } from '../../records/notification-records.ts';
 import type { ReceiptsRecord } from '../common/receipts-record.ts';

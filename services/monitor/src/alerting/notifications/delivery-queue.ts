@@ -1,7 +1,7 @@
 /**
  * The queue of notifications for one destination, with rate limiting and retries. The caller does the actual sending.
  */
-import { compareFindings } from '@starling/contract';
+import { compareFindings } from '@starling/monitor/api';
 import { isVictim, type Notification, type MessageItem, severityOf } from './message.ts';
 import type { Announcement } from './notification-plan.ts';
 import type { Receiver } from './receiver.ts';

@@ -2,7 +2,7 @@
  * The exceptions from the notifier's principles: an incident is told as soon as its cause is known, and gets an update when
  * it has become worse, has new harm, or explains an earlier message.
  */
-import { factsOf, type Finding, startMsOf } from '@starling/contract';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { isAbsence, isHarm } from '../../core/findings/finding-kinds.ts';
 import type { Exception } from '../../core/findings/exceptions.ts';
 

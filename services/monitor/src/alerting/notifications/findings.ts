@@ -1,5 +1,6 @@
 /** Reports a network that has lost its senders of notifications, or most of them. sender-memory.ts publishes the losses. */
-import { isExpected, listOf, type NodeStatus, unableTo } from '@starling/contract';
+import { isExpected, listOf, type NodeStatus } from '@starling/contract';
+import { unableTo } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { ownExpiryOf } from '../../records/expired-certificates.ts';
 import { notificationsKind, receiversKind } from '../../records/notification-records.ts';

@@ -1,5 +1,5 @@
 /** Damps the messages about a problem that comes and goes. All times are on the monotonic clock. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 
 export const flappingLimits = {
   /** A problem counts as flapping if it fires this often within `windowMs`. */

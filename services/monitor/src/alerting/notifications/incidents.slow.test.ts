@@ -1,5 +1,5 @@
 /** These tests check that a cause and its victims are one message for people, and stay single findings for programs. */
-import { type Finding, happened, incidentLabelOf, inState } from '@starling/contract';
+import { type Finding, happened, incidentLabelOf, inState } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { notificationsKind } from '../../records/notification-records.ts';

@@ -5,7 +5,7 @@ import {
   type Finding,
   isPartOfCause,
   namesOfAffected,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { measuredValueOf, withWordsOf } from '../../core/incidents/incident.ts';
 import type { Problem } from '../../core/incidents/problem.ts';

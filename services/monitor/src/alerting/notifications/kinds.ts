@@ -1,5 +1,5 @@
 /** The kinds of findings which say that notifications cannot be delivered. */
-import { unableTo } from '@starling/contract';
+import { unableTo } from '@starling/monitor/api';
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const notificationKinds: FindingKinds = {

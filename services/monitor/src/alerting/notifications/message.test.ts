@@ -1,4 +1,4 @@
-import { incidentIdOf } from '@starling/contract';
+import { incidentIdOf } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { linkOf, type MessageItem, sentenceOf } from './message.ts';

@@ -1,25 +1,22 @@
 /** The content of a notification, and the wording that all notification services share. */
+import { describePlace, describeZone, formatRoundSpan, timeOf } from '@starling/contract';
 import {
   describeAcknowledgement,
   describeFinding,
   describeOpening,
-  describePlace,
   describeRecovery,
   describeStart,
-  describeZone,
   factsOf,
   type Finding,
   type FirstCommand,
   firstCommandOf,
-  formatRoundSpan,
   type Harm,
   incidentIdOf,
   type IncidentRow,
   isOnlyLead,
   linesOfRow,
   rowsOfIncident,
-  timeOf,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';
 import type { Removal } from '../../core/incidents/problem.ts';
 import { withdrawalTexts } from '../../core/rules/withdrawals.ts';

@@ -3,7 +3,7 @@
  * behind a cut (unheard-faults.ts). People hear of such a fault afterwards, as "Began and ended". While no sender stalls,
  * a fault that is that brief causes no message.
  */
-import { type Finding, raisesAlert } from '@starling/contract';
+import { type Finding, raisesAlert } from '@starling/monitor/api';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { type Problem, rootOf } from '../../core/incidents/problem.ts';
 import { keyOf, type ToldCounts } from './told-counts.ts';

@@ -10,8 +10,8 @@
  * For example, db-1 goes missing, and the node whose turn is first is down too. The second node posts "db-1: missing" 5
  * s later. The third node learns of that and sends nothing.
  */
-import { isHeartbeatSink } from '@starling/contract';
 import { limits } from '@starling/gossip';
+import { isHeartbeatSink } from '@starling/monitor/api';
 import { readPath, setting, type Task, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/http';
 import { settingNames } from '../../manifest.ts';

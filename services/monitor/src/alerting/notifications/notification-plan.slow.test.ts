@@ -1,5 +1,6 @@
 /** These tests check when notifications are sent, assuming that every delivery succeeds. */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { SenderNetwork } from './notifier.fixture.ts';

@@ -3,8 +3,9 @@
  * say what people have been told by any node. This file turns the difference into announcements, and delays them so that
  * an incident causes one message and the nodes take turns (PROTOCOL 8.11).
  */
-import { type Finding, groupBy, printable } from '@starling/contract';
+import { groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { causeWaitMs } from '../../core/causes/grouping.ts';
 import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.ts';
 import { isAbsence, isHarm, isLateness, isTransient } from '../../core/findings/finding-kinds.ts';

@@ -2,8 +2,9 @@
  * Simulates several notifying nodes in virtual time. They see the same findings, and their records reach each other
  * with a delay.
  */
-import type { AsOf, Finding, NodeStatus } from '@starling/contract';
+import type { AsOf, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { StallMeter } from '@starling/runtime';
 import type { Observation } from '../../core/incidents/outcome.ts';
 import type { Problem } from '../../core/incidents/problem.ts';

@@ -1,6 +1,6 @@
 /** Delivers due notifications through one queue for each destination, and tells the other nodes what was delivered. */
-import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { followStalls } from '@starling/runtime';
 import type { Route } from '../../core/policy/sections/routes.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';

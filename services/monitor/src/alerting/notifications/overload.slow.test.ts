@@ -1,5 +1,5 @@
 /** These tests simulate notifying nodes on machines that are overloaded or suspended, in virtual time. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { notificationsKind, senderKind } from '../../records/notification-records.ts';

@@ -9,7 +9,7 @@
  * A sender also describes its open alerts about its own machine. Perhaps only that sender has seen such a problem, whose
  * alert must be closed when the sender leaves the network.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { completeFinding } from '../../core/findings/finder.ts';
 import type { ProblemEnd } from '../../core/incidents/problem.ts';
 import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.ts';

@@ -1,6 +1,6 @@
 /** The findings that a sender makes up about itself, without a finder. */
-import { type Finding, inState } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import { type Finding, inState } from '@starling/monitor/api';
 import type { OwnNode } from '@starling/telemetry/feature/feature';
 import { completeFinding } from '../../core/findings/finder.ts';
 import type { Notification } from './message.ts';

@@ -2,8 +2,9 @@
  * Learns where the web UI is, for the links in messages. `starling page` signs the address with an operator key, and
  * the entry spreads to all nodes. No member can sign such an entry, so no member can lead people to its own site.
  */
-import { type PageResponse, ProblemError } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
+import type { PageResponse } from '@starling/monitor/api';
 import { operatorKeySettings } from '@starling/network/replicated';
 import { readPageUrl, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';

@@ -10,7 +10,8 @@
  *     journalctl -u postgresql.service --since "2027-01-04 14:19 UTC"
  *     [Open] [Acknowledge]
  */
-import { linesOfRow, muteNameOf, printable, titleOf } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { linesOfRow, muteNameOf, titleOf } from '@starling/monitor/api';
 import {
   firstCommandOfItem,
   leadingItemsOf,

@@ -2,7 +2,7 @@
  * Follows one problem, and collects what reason.ts compares: the problem's present state, and what people have been told
  * about it. The message counters hold what people know, so every sender comes to the same result.
  */
-import { describeIncidentTitle, factsOf, type Finding, muteNameOf } from '@starling/contract';
+import { describeIncidentTitle, factsOf, type Finding, muteNameOf } from '@starling/monitor/api';
 import { countsSiteOf } from '../common/counted-sites.ts';
 import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.ts';
 import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.ts';

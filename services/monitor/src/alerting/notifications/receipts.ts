@@ -3,8 +3,9 @@
  * receiver. With these counters, the sender publishes a receipt for every receiver that is meant to get the message.
  * Until a receipt is marked as taken, any sender that has the receiver may deliver the message (debts.ts).
  */
-import { type Finding, maxTimeMs } from '@starling/contract';
+import { maxTimeMs } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { type Receipt, receiptCounterOf, receiptLimits } from '../common/receipts-record.ts';
 import { possibleIdsOf, type SinkIdentity } from './addresses.ts';
 import { isFirstNews, isFollowUp } from './delivery-queue.ts';

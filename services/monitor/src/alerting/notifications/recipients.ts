@@ -1,5 +1,5 @@
 /** Decides which destination gets which announcement. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import type { ReceiptsRecord } from '../common/receipts-record.ts';
 import { receiverNameOf, receivers, type SinkIdentity } from './addresses.ts';

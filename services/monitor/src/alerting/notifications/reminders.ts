@@ -2,7 +2,7 @@
  * Keeps Alertmanager in sync with the announced problems: repeats firing alerts, and resolves alerts that no longer
  * apply.
  */
-import { muteNameOf } from '@starling/contract';
+import { muteNameOf } from '@starling/monitor/api';
 import type { Notification, MessageContext, MessageItem } from './message.ts';
 import { labelsOf } from './receivers/alertmanager.ts';
 

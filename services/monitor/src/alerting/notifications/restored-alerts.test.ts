@@ -1,5 +1,5 @@
 /** These tests check that an alert from before a restart is sent only as far as fresh results agree with it. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { SenderNetwork } from './notifier.fixture.ts';

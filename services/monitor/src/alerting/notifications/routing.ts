@@ -1,13 +1,12 @@
 /** Applies the routes of the policy: which receivers get an incident, and how often a critical incident is repeated. */
+import { type NodeStatus, printable } from '@starling/contract';
 import {
   checkNamesOf,
   type Finding,
   groupByIncident,
-  type NodeStatus,
-  printable,
   raisesAlert,
   type ReceiversResponse,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isOwnerSelected, selectsOwners } from '../../core/policy/owner-selector.ts';
 import { describeRoute, type Route } from '../../core/policy/sections/routes.ts';
 import { isSelected } from '../../core/policy/selector.ts';

@@ -1,5 +1,5 @@
 /** The four rows of an incident, as the receivers get them. */
-import { type Finding, inState, timeless } from '@starling/contract';
+import { type Finding, inState, timeless } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import type { MessageItem, Notification } from './message.ts';

@@ -2,8 +2,8 @@
  * Notes when messages were sent, for the reports of incidents. A sender publishes its counters at once after a delivery,
  * so the arrival of a higher counter dates the message on every node.
  */
-import type { Finding } from '@starling/contract';
 import { BoundedMap, toHex } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { notificationsKind } from '../../records/notification-records.ts';
 import { type Counter, keyOf, maxProblems } from './told-counts.ts';

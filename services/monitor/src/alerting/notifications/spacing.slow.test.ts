@@ -1,5 +1,5 @@
 /** No incident can flood a chat, whatever its findings do. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { stallsKind } from '../../records/stalls.ts';

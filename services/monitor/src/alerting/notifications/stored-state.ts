@@ -2,7 +2,7 @@
  * The file `notifications.json`, which lets a restarted node avoid repeating alerts and still send their "resolved"
  * messages.
  */
-import { type Finding, raisesAlert } from '@starling/contract';
+import { type Finding, raisesAlert } from '@starling/monitor/api';
 import { isHarm } from '../../core/findings/finding-kinds.ts';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Receipt } from '../common/receipts-record.ts';

@@ -3,8 +3,8 @@
  * message said "firing".
  */
 import { createHash } from 'node:crypto';
-import type { Finding } from '@starling/contract';
 import { BoundedMap, fromHex, limits, toHex } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import type { Notified } from '../../records/notification-records.ts';
 
 /** The number of messages sent about each problem, keyed by the problem's hash in hexadecimal. */

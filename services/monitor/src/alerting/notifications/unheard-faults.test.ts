@@ -1,4 +1,5 @@
-import { describeFinding, type NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { describeFinding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.ts';

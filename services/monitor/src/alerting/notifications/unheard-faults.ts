@@ -3,7 +3,8 @@
  * a node that hears no sender publishes such faults (records/cut-record.ts). A sender treats them as missed faults
  * (missed-faults.ts), and sends "Began and ended".
  */
-import { describePredicate, factsOf, type Finding, groupBy, incidentIdOf } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { describePredicate, factsOf, type Finding, incidentIdOf } from '@starling/monitor/api';
 import { completeFinding, type FinderView } from '../../core/findings/finder.ts';
 import { type Problem, rootOf } from '../../core/incidents/problem.ts';
 import type { FindingResults } from '../../core/feature/needs.ts';

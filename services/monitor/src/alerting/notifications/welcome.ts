@@ -4,7 +4,8 @@
  *     Starling has started: nas: watching the machine, 3 containers (blog) and 1 site. Web UI: http://nas:9743/
  */
 import { createHash } from 'node:crypto';
-import { describeGapCount, listOf } from '@starling/contract';
+import { listOf } from '@starling/contract';
+import { describeGapCount } from '@starling/monitor/api';
 import { readText, setting } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';

@@ -3,6 +3,8 @@
  * The node that signed the entry renews it while the incident lasts, and cancels it afterwards.
  */
 import { createHash } from 'node:crypto';
+import { printable, ProblemError } from '@starling/contract';
+import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import {
   checkNamesOf,
   type Finding,
@@ -10,13 +12,10 @@ import {
   groupByIncident,
   incidentLabelOf,
   maxSilenceTextBytes,
+  type MonitorRouteHandlers,
   parseIncidentId,
-  printable,
-  ProblemError,
-  type RouteHandlers,
   startMsOf,
-} from '@starling/contract';
-import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
+} from '@starling/monitor/api';
 import type { Needs } from '../../core/feature/needs.ts';
 import { finderViewOf } from '../../core/findings/finder.ts';
 import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
@@ -94,7 +93,7 @@ export class Acknowledgements {
     return findings.map((finding) => marked.get(finding) ?? finding);
   }
 
-  readonly acknowledge: RouteHandlers['acknowledge'] = ({ query, client, person }) => {
+  readonly acknowledge: MonitorRouteHandlers['acknowledge'] = ({ query, client, person }) => {
     const { name = '', replaces } = query;
     const given = query.comment?.trim();
     const { self, network, findings, log } = this.#context;
@@ -128,7 +127,7 @@ export class Acknowledgements {
     return { asOf: network.asOf(), causes: this.attach(findings()).filter(({ key }) => keys.has(key)) };
   };
 
-  readonly withdraw: RouteHandlers['withdrawAcknowledgement'] = ({ query: { name = '' }, client, person }) => {
+  readonly withdraw: MonitorRouteHandlers['withdrawAcknowledgement'] = ({ query: { name = '' }, client, person }) => {
     const { network, log } = this.#context;
     const causes = this.#incidentsNamed(name).flatMap(({ cause }) => (cause.acknowledged === undefined ? [] : cause));
     if (causes.length === 0) throw new ProblemError('unknown-incident', `Nobody has acknowledged "${name}".`);

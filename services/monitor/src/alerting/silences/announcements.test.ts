@@ -1,4 +1,4 @@
-import type { Mute } from '@starling/contract';
+import type { Mute } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { MuteAnnouncements } from './announcements.ts';
 

@@ -3,17 +3,8 @@
  * and a user of the web UI may be able to add a mute, so neither act should go unnoticed.
  */
 import { createHash } from 'node:crypto';
-import {
-  groupBy,
-  happened,
-  inState,
-  listOf,
-  type Mute,
-  type NodeStatus,
-  printable,
-  type Silence,
-  timeOf,
-} from '@starling/contract';
+import { groupBy, listOf, type NodeStatus, printable, timeOf } from '@starling/contract';
+import { happened, inState, type Mute, type Silence } from '@starling/monitor/api';
 import type { FindingDraft } from '../../core/findings/finder.ts';
 import { isOwnerSelected, ownerSelectorOf } from '../../core/policy/owner-selector.ts';
 import { describeSelector } from '../../core/policy/selector.ts';

@@ -1,5 +1,5 @@
 /** A victim inherits the silence of its cause. This table has the victims that are told all the same. */
-import { type Finding, type Silence, startMsOf } from '@starling/contract';
+import { type Finding, type Silence, startMsOf } from '@starling/monitor/api';
 import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
 import { togetherMs } from '../../core/findings/began-together.ts';
 import type { Exception } from '../../core/findings/exceptions.ts';

@@ -1,16 +1,15 @@
 /** Decides which findings a silence mutes. A muted finding stays visible, but causes no notification. */
+import { type NodeStatus, printable } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import {
   factsOf,
   type Finding,
   type Mute as PolicyMute,
   muteIdPrefix,
   narrowRuleOf,
-  type NodeStatus,
-  printable,
   type Silence,
   startMsOf,
-} from '@starling/contract';
-import type { ReplicatedEntry } from '@starling/gossip/format';
+} from '@starling/monitor/api';
 import { togetherMs } from '../../core/findings/began-together.ts';
 import { countsSiteOf } from '../common/counted-sites.ts';
 import { isOwnerSelected, ownerSelectorOf, selectsOwners } from '../../core/policy/owner-selector.ts';

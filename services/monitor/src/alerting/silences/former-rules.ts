@@ -1,5 +1,5 @@
 /** Keeps the silences, windows and mutes that were written for release 0.5.0 matching the findings of today. */
-import { checkNamesOf, type Finding } from '@starling/contract';
+import { checkNamesOf, type Finding } from '@starling/monitor/api';
 import type { Mute } from './findings.ts';
 
 /**

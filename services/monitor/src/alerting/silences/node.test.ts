@@ -1,5 +1,6 @@
-import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { ApiClient, NodeStatus } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
+import type { Finding, MonitorRouteHandlers } from '@starling/monitor/api';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { contextOf } from '../../core/feature/context.fixture.ts';
@@ -13,7 +14,7 @@ import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/
 import { silencesFeature } from './node.ts';
 import { silencesKind } from './record.ts';
 
-type Query = Parameters<RouteHandlers['addSilence']>[0]['query'];
+type Query = Parameters<MonitorRouteHandlers['addSilence']>[0]['query'];
 
 const statusOf = (id: string, name = id, zone = 'a') =>
   ({ id, name, state: 'alive', labels: { zone } }) as unknown as NodeStatus;
@@ -75,7 +76,7 @@ async function start(files = new Map<string, string>(), signer = createSigner())
     isRevoked: (id) => revoked.has(id),
   });
   onTestFinished(() => feature.stop?.());
-  const handlers = feature.handlers as RouteHandlers;
+  const handlers = feature.handlers as MonitorRouteHandlers;
   const reviewed = (): readonly Finding[] =>
     feature.review?.(findings, finderViewOf({ asOf, nodes: statuses() })) ?? [];
   return {

@@ -15,8 +15,9 @@
  * mute does (announcements.ts).
  */
 import { randomBytes } from 'node:crypto';
-import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
 import type { EntryDraft } from '@starling/gossip/format';
+import type { MonitorRouteHandlers, Silence, SilencesResponse } from '@starling/monitor/api';
 import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
@@ -121,7 +122,7 @@ function put({ self }: Context, replica: Replica, draft: EntryDraft): void {
   throw new ProblemError('silence-rejected', detail);
 }
 
-function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandlers> {
+function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRouteHandlers> {
   const { self, network, clock, log } = context;
   const answer = (silences: readonly Silence[]): SilencesResponse => {
     const [asOf, nodes, findings] = [network.asOf(), network.statuses(), context.findings()];

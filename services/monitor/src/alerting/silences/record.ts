@@ -1,13 +1,7 @@
 /** The wire format of silences, which mute the notifications about some findings for a time (PROTOCOL 4.15). */
-import {
-  type ApiClient,
-  maxSilenceTextBytes,
-  maxTimeMs,
-  type Person,
-  personSources,
-  printable,
-} from '@starling/contract';
+import { type ApiClient, maxTimeMs, type Person, personSources, printable } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
+import { maxSilenceTextBytes } from '@starling/monitor/api';
 import { replicatedKind } from '@starling/telemetry/replicated/entries';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 import { kindNumbers } from '../../manifest.ts';

@@ -1,5 +1,6 @@
 /** Validates a user's request for a new silence. */
-import { findNodes, maxSilenceTextBytes, type NodeStatus, printable, ProblemError } from '@starling/contract';
+import { findNodes, type NodeStatus, printable, ProblemError } from '@starling/contract';
+import { maxSilenceTextBytes } from '@starling/monitor/api';
 import { parseDuration, readDuration } from '@starling/runtime';
 import { ownerSelectorOf } from '../../core/policy/owner-selector.ts';
 import { selectsNode } from './findings.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { balanced, closed, database, down, failing, group, learned } from './cases.fixture.ts';
 import { findingAbout, graphOf } from './graph.fixture.ts';

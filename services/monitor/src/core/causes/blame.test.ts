@@ -1,5 +1,5 @@
 /** The choice between several faults that could each explain a victim. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { kindOf } from '../findings/finding-kinds.ts';
 import { blame } from './blame.ts';

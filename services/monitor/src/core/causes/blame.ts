@@ -5,7 +5,7 @@
  * from beside, by a stronger fault of the same resource (beside.ts). Because a victim picks only the cause with the
  * least doubt, two unrelated faults stay apart even if they have a victim in common.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { KindOf } from '../findings/finding-kind.ts';
 import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.ts';
 import { compareLeads, explanationsFromBeside } from './beside.ts';

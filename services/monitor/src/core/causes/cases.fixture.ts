@@ -1,5 +1,5 @@
 /** The findings, edges and graphs that the tests of the rules share. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { kindOf } from '../findings/finding-kinds.ts';
 import type { FindingDraft } from '../findings/finder.ts';
 import { type Fault, faultsOf, noHistory } from './fault.ts';

@@ -2,8 +2,8 @@
  * Asks the features to look at this machine when a new finding anywhere awaits its cause. Causes are slower than their
  * victims: a check fails within seconds, while the ports of a machine are scanned only twice a minute.
  */
-import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { Finding } from '@starling/monitor/api';
 import type { KindOf } from '../findings/finding-kind.ts';
 import type { Graph } from './graph.ts';
 import { parseSubject, type Subject } from './subject.ts';

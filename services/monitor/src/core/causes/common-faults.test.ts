@@ -1,5 +1,6 @@
 /** The two ways in which the same fault of many machines becomes one finding. */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { finderViewOf } from '../findings/finder.ts';
 import { kindOf } from '../findings/finding-kinds.ts';

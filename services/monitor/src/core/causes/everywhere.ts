@@ -1,5 +1,6 @@
 /** Adds one finding for a fault that most machines report. The findings of the single machines become its victims. */
-import { type Finding, nounOfMembers, startMsOf } from '@starling/contract';
+import { nounOfMembers } from '@starling/contract';
+import { type Finding, startMsOf } from '@starling/monitor/api';
 import { kindOf } from '../findings/finding-kinds.ts';
 import { completeFinding, type FinderView } from '../findings/finder.ts';
 import { findCommonFault, type MachineFault } from '../findings/common-fault.ts';

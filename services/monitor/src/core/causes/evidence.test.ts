@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { allExceptions } from '../findings/exceptions.ts';
 import { kindOf } from '../findings/finding-kinds.ts';

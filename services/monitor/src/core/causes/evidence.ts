@@ -2,7 +2,7 @@
  * The evidence that links a victim to a cause, and its times. A cause needs evidence: the victim has not been seen to work
  * since the fault began, or since an edge that leads to the fault began to fail.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { KindOf } from '../findings/finding-kind.ts';
 import { type Exception, holds } from '../findings/exceptions.ts';
 import { type Fault, faultsOf, type GroupingContext, isDated, isFullDisk, stoppedSubjectsIn } from './fault.ts';

@@ -1,5 +1,5 @@
 /** The input of the grouping. Each finding becomes one typed fault, so that no rule looks up a kind or parses a text. */
-import { type Facts, factsOf, type Finding, startMsOf } from '@starling/contract';
+import { type Facts, factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import type { FindingKind, KindOf } from '../findings/finding-kind.ts';
 import type { ExceptionSwitch } from '../findings/exceptions.ts';
 import type { Graph } from './graph.ts';

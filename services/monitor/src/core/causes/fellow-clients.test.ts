@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { kindOf } from '../findings/finding-kinds.ts';
 import { group, learned, quiet } from './cases.fixture.ts';

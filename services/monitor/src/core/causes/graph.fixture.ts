@@ -1,5 +1,6 @@
 /** Builds findings and graphs from short descriptions. Each test node's id is its name. */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { completeFinding, type FindingDraft } from '../findings/finder.ts';
 import { Graph } from './graph.ts';
 import { type Need, parseSubject, type SubjectId } from './subject.ts';

@@ -1,4 +1,5 @@
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it, vi } from 'vitest';
 import { closed, database, learned, withoutSubject } from './cases.fixture.ts';
 import { findingAbout, graphOf } from './graph.fixture.ts';

@@ -1,6 +1,7 @@
 /** Joins the parts of the graph that the features contribute. Edges are computed on demand, and only once. */
-import { joinsOneService, placesOf } from '@starling/contract';
+import { placesOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { joinsOneService } from '@starling/monitor/api';
 import type { FinderView } from '../findings/finder.ts';
 import { nodeById } from '../../platform/node-by-id.ts';
 import { hostOfReplica } from './replica-hosts.ts';

@@ -1,4 +1,5 @@
-import { describeAffected, type Finding, groupByIncident, type NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { describeAffected, type Finding, groupByIncident } from '@starling/monitor/api';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { finderViewOf } from '../findings/finder.ts';

@@ -5,8 +5,9 @@
  *     db-1: port 6379 (redis) has stopped listening       role: cause
  *     shop: down from 3 of 3 machines: HTTP status 502      role: affected, causeKey: the key of the closed port
  */
-import { type Finding, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { Finding } from '@starling/monitor/api';
 import type { KindOf } from '../findings/finding-kind.ts';
 import { allExceptions, type Exception, holds } from '../findings/exceptions.ts';
 import { checksAtRisk, disksAwaitingProbes } from './at-risk.ts';

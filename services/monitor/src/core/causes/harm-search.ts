@@ -2,7 +2,7 @@
  * Asks the features to test what lies above a new fault. A check that passes after a fault has begun proves that the fault
  * does no harm, so that the fault cannot take the blame for the next outage.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { KindOf } from '../findings/finding-kind.ts';
 import { allExceptions, type ExceptionSwitch } from '../findings/exceptions.ts';
 import { doubtOf, harmDeadlineOf } from './evidence.ts';

@@ -3,8 +3,9 @@
  * A crash is a warning while all known clients are seen to be served by another server. A crash without known clients
  * stays critical, because its clients may be outside the network.
  */
-import { factsOf, type Finding, listOf } from '@starling/contract';
+import { listOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { withClause } from '../findings/finder.ts';
 import { type Exception, holds } from '../findings/exceptions.ts';
 import { isFailing } from './evidence.ts';

@@ -1,5 +1,5 @@
 /** Which finding is a witnessed cause, which victim stands for the harm, and which leads an incident gets. */
-import { describeFinding, type Finding, type Lead } from '@starling/contract';
+import { describeFinding, type Finding, type Lead } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { portFaults } from '../../records/served-ports.ts';
 import { closed, database, down, quiet, undated, withoutSubject } from './cases.fixture.ts';

@@ -5,7 +5,7 @@ import {
   type Finding,
   inState,
   type Lead,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { completeFinding } from '../findings/finder.ts';
 import { graphOf } from './graph.fixture.ts';

@@ -2,12 +2,12 @@
  * Gives the leading finding of each incident the harm with which people hear of it, and ranks the leads of an incident that
  * has no witnessed cause. Features add their observations to `leads` in the stage `annotate`.
  */
+import { groupBy } from '@starling/contract';
 import {
   describeFinding,
   describeTitle,
   factsOf,
   type Finding,
-  groupBy,
   type Harm,
   isLedBy,
   isOnlyLead,
@@ -15,7 +15,7 @@ import {
   type Lead,
   maxLeadsInMessage,
   raisesAlert,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isHarm, isOutage, kindOf } from '../findings/finding-kinds.ts';
 import { portFaultOf } from '../../records/earlier-texts.ts';
 import type { Graph } from './graph.ts';

@@ -1,6 +1,7 @@
 /** Lists the graph for the API. */
-import { describeSubject, type Finding, type GraphResponse, groupByEach, printable } from '@starling/contract';
+import { groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { describeSubject, type Finding, type GraphResponse } from '@starling/monitor/api';
 import { kindOf } from '../findings/finding-kinds.ts';
 import type { FinderView } from '../findings/finder.ts';
 import type { Graph } from './graph.ts';

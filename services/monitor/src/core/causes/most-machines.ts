@@ -4,7 +4,8 @@
  *
  *     most machines have a failed systemd unit (4 of 5): for example, shop on web-1 failed (exit code 1)
  */
-import { describeFinding, describeTitle, type Finding, groupBy, startMsOf } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { describeFinding, describeTitle, type Finding, startMsOf } from '@starling/monitor/api';
 import type { KindOf } from '../findings/finding-kind.ts';
 import { completeFinding } from '../findings/finder.ts';
 import { togetherMs } from '../findings/began-together.ts';

@@ -1,5 +1,5 @@
 /** The limits of each objection, and of the way of a fault through the graph. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { allExceptions } from '../findings/exceptions.ts';
 import { kindOf } from '../findings/finding-kinds.ts';

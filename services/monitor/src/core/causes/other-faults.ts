@@ -1,5 +1,5 @@
 /** Says what an incident has to do with the open faults below it that are not its cause. */
-import { describeFinding, type Finding } from '@starling/contract';
+import { describeFinding, type Finding } from '@starling/monitor/api';
 import type { Blames, Dismissal } from './blame.ts';
 import { type Fault, isSuspicion } from './fault.ts';
 import { outlived } from './objections.ts';

@@ -3,7 +3,8 @@
  * share one condition, so people get one message wherever the pods run. The oldest finding leads, and the others are its
  * victims.
  */
-import { factsOf, type Finding, groupBy, readFilter, splitMetricId, startMsOf } from '@starling/contract';
+import { groupBy, readFilter, splitMetricId } from '@starling/contract';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { togetherMs } from '../findings/began-together.ts';
 import { kindOf } from '../findings/finding-kinds.ts';
 import type { GroupedFinding } from './other-faults.ts';

@@ -1,5 +1,5 @@
 /** What the grouping does with a finding once its cause is known: it mutes, lowers, delays or hides the finding. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { kindOf } from '../findings/finding-kinds.ts';
 import {

@@ -1,5 +1,5 @@
 /** The rules of causes and severities, each with the case that it exists for. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it, vi } from 'vitest';
 import { kindOf } from '../findings/finding-kinds.ts';
 import {

@@ -1,5 +1,5 @@
 /** The searches that a new finding starts: for its cause below, and for its harm above. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { kindOf } from '../findings/finding-kinds.ts';
 import { closed, database, down, minutes, shopWith, undated } from './cases.fixture.ts';

@@ -1,5 +1,5 @@
 /** Builds graphs and findings for tests. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { Graph } from './service-graph.ts';
 
 /** The id of a subject, and the id of a subject that the first one needs. */

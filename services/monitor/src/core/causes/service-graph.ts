@@ -2,14 +2,8 @@
  * Joins the subjects of the graph into services, as people know them. A port belongs to its unit, and a Kubernetes Service
  * to its only workload. The id of one subject stands for each service.
  */
-import {
-  decodeContainer,
-  decodeUnit,
-  describeSubject,
-  type GraphResponse,
-  groupBy,
-  printable,
-} from '@starling/contract';
+import { groupBy, printable } from '@starling/contract';
+import { decodeContainer, decodeUnit, describeSubject, type GraphResponse } from '@starling/monitor/api';
 import { parseSubject, subjectId } from './subject.ts';
 
 export type Graph = Pick<GraphResponse, 'subjects' | 'edges'>;

@@ -1,5 +1,5 @@
 /** The evidence that a fault collects on its way to the check of the shop. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { allExceptions } from '../findings/exceptions.ts';
 import { closed, database, failing, faultOf, learned, minutes } from './cases.fixture.ts';

@@ -2,8 +2,8 @@
  * The plug-in interface of the monitor. It extends the interface of a telemetry feature by the Kubernetes cluster, and by
  * the hooks for findings and their causes. See docs/develop/extending.md.
  */
-import type { Finding } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
+import type { Finding, GapReasonName, MonitorRouteHandlers } from '@starling/monitor/api';
 import type { ValidSettingValues } from '@starling/runtime';
 import type {
   FeatureContext as TelemetryContext,
@@ -19,6 +19,11 @@ import type { TestTimeOf } from '../causes/harm-search.ts';
 import type { GraphSource, Subject } from '../causes/subject.ts';
 import type { Finder, FinderView } from '../findings/finder.ts';
 import type { Explanation } from '@starling/telemetry/records/conditions';
+
+declare module '@starling/telemetry/records/blind-spots' {
+  // oxlint-disable-next-line typescript/no-empty-object-type
+  interface GapReasonNames extends Record<GapReasonName, true> {}
+}
 
 /** `Needed` is what the feature needs besides the context (needs.ts). `start` gets both in one object. */
 export interface Feature<Table extends SettingTable = NoSettings, Needed = unknown> {
@@ -61,6 +66,7 @@ export type ReviewStage = (typeof reviewStages)[number];
 
 /** The hooks of a feature of the monitor, all optional. */
 export interface RunningFeature extends TelemetryHooks {
+  readonly handlers?: Partial<MonitorRouteHandlers>;
   readonly findings?: Finder;
   /** Contributes edges to the graph of what needs what, by which findings are grouped under their cause. */
   readonly graph?: GraphSource;

@@ -2,8 +2,9 @@
  * The types of what only some features need. A feature names its needs, as in `Needs<'policy' | 'probes'>`, and gets them
  * from its line in node-features.ts. If a need comes from a feature outside `core/`, the needing feature declares its type.
  */
-import type { Finding, Peer } from '@starling/contract';
+import type { Peer } from '@starling/contract';
 import type { MetricDefinition, NodeId, Now } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import type { ListServices, NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
 import type { SharedPast } from '@starling/telemetry/view/past/network-past';
 import type { Probes } from '../../platform/probes/probes.ts';

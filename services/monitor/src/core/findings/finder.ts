@@ -2,20 +2,9 @@
  * Each feature has a "finder", a function that derives findings from the state of the network. This file runs the
  * finders, fills in default fields and sorts the findings.
  */
-import {
-  type AsOf,
-  distinctName,
-  type Finding,
-  groupBy,
-  type NodeStatus,
-  printable,
-  qualifiedNameOf,
-  sortFindings,
-  type Statement,
-  withRemark,
-  withSubject,
-} from '@starling/contract';
+import { type AsOf, distinctName, groupBy, type NodeStatus, printable, qualifiedNameOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { type Finding, sortFindings, type Statement, withRemark, withSubject } from '@starling/monitor/api';
 import { type SubjectId, subjectId } from '../causes/subject.ts';
 import type { FinderView, NetworkSnapshot } from '../../records/finder-view.ts';
 import type { Phrases } from './finding-kind.ts';

@@ -1,5 +1,5 @@
 /** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
-import type { Statement } from '@starling/contract';
+import type { Statement } from '@starling/monitor/api';
 import type { Rule } from '../rules/rule.ts';
 import type { SubjectType } from '../causes/subject.ts';
 import type { Quiet } from './quiet.ts';

@@ -2,7 +2,7 @@
  * The table of all kinds of findings (causes), collected from all features. The default rules and the reference pages
  * are built from this table.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import * as kindLists from './kind-lists.ts';
 import type { FindingKind, FindingKinds } from './finding-kind.ts';
 

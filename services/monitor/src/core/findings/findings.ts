@@ -2,8 +2,9 @@
  * The one place in which a node decides what is wrong: it runs the finders of all features over its view.
  * Each new list of findings goes to the tracker, and the tracker's problems go to the incident log.
  */
-import { type Finding, isExpected, nounOfMembers, sortFindings } from '@starling/contract';
+import { isExpected, nounOfMembers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { type Finding, sortFindings } from '@starling/monitor/api';
 import { conditionFindings } from '../rules/findings.ts';
 import { CauseSearch } from '../causes/cause-search.ts';
 import { Graph } from '../causes/graph.ts';

@@ -2,7 +2,7 @@
  * Tells the publishers of changes which of their changes an open finding names. A record has room only for the latest
  * changes, and the attempts at a repair must not displace the state that worked.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 
 export interface NamedChange {
   readonly subject: string;

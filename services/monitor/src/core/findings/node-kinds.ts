@@ -1,5 +1,5 @@
 /** The kinds of findings that the node process raises itself, outside of any feature. */
-import { unableTo } from '@starling/contract';
+import { unableTo } from '@starling/monitor/api';
 import type { FindingKinds } from './finding-kind.ts';
 
 export const nodeKinds: FindingKinds = {

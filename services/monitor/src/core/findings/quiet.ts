@@ -1,8 +1,8 @@
 /**
  * The only place that makes a finding non-alerting, which the linter enforces. So each finding that sends no message
- * names its reasons, which the table in `services/contract/src/quiet-reasons.ts` explains.
+ * names its reasons, which the table in `services/monitor/src/api/quiet-reasons.ts` explains.
  */
-import type { Finding, QuietReasonName } from '@starling/contract';
+import type { Finding, QuietReasonName } from '@starling/monitor/api';
 
 /** Whether a finding sends no message, and why. */
 export type Quiet = Readonly<Pick<Finding, 'isQuiet' | 'quietReasons'>>;

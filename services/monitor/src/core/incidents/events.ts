@@ -1,5 +1,6 @@
 /** Converts the start and the end of an incident to events for the timeline. */
-import { describeEnd, type TimelineEvent } from '@starling/contract';
+import type { TimelineEvent } from '@starling/contract';
+import { describeEnd } from '@starling/monitor/api';
 import { kindOf, isAbsence } from '../findings/finding-kinds.ts';
 import { withText } from '../findings/finder.ts';
 import type { LoggedIncident } from './incident.ts';

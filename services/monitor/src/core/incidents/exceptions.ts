@@ -2,7 +2,7 @@
  * The exceptions from the tracker's principles: a victim stays with its cause for two minutes after its link has ended, and
  * a new cause takes the id of the older incident.
  */
-import { factsOf, type Finding, incidentLabelOf, isPartOfCause } from '@starling/contract';
+import { factsOf, type Finding, incidentLabelOf, isPartOfCause } from '@starling/monitor/api';
 import { isLateness, kindOf } from '../findings/finding-kinds.ts';
 import type { Exception } from '../findings/exceptions.ts';
 import type { Problem } from './problem.ts';

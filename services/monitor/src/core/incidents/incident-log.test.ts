@@ -1,4 +1,5 @@
-import { type AsOf, type Finding, incidentIdOf, type NodeStatus, wholeIncidentsOf } from '@starling/contract';
+import type { AsOf, NodeStatus } from '@starling/contract';
+import { type Finding, incidentIdOf, wholeIncidentsOf } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { hashOfId } from '../rules/withdrawals.ts';
 import { findingOf } from '../../../../../test/support/findings.ts';

@@ -1,6 +1,6 @@
 /** The incident log, which keeps an entry for each problem that the tracker has seen fire. */
-import { factsOf, type Finding, incidentIdOf, type Lead, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { factsOf, type Finding, incidentIdOf, type Lead, startMsOf } from '@starling/monitor/api';
 import { isAbsence, isHarm, isOutage, kindOf } from '../findings/finding-kinds.ts';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { compareBadness, type LoggedIncident, withTextOf } from './incident.ts';

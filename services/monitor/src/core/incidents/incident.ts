@@ -15,7 +15,7 @@ import {
   type IncidentInfo,
   type Lead,
   parseIncidentId,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isAbsence, isLateness, kindOf } from '../findings/finding-kinds.ts';
 import { withStatement, withText } from '../findings/finder.ts';
 

@@ -1,13 +1,6 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
-import {
-  distinctName,
-  factsOf,
-  type Finding,
-  groupByEach,
-  type NodeStatus,
-  qualifiedNameOf,
-  zoneOf,
-} from '@starling/contract';
+import { distinctName, groupByEach, type NodeStatus, qualifiedNameOf, zoneOf } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { isPresent } from '@starling/telemetry/members/find-node';
 import { kindOf, isAbsence } from '../findings/finding-kinds.ts';
 import { type FinderView, finderViewOf, type NetworkSnapshot } from '../findings/finder.ts';

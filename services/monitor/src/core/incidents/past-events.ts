@@ -2,7 +2,7 @@
  * Some findings count the events of the last hour, such as kills for lack of memory. If another incident has covered these events,
  * as the incident of the killed unit does, their finding is a note from the end of that incident until the next event.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { kindOf } from '../findings/finding-kinds.ts';
 import { withQuietIf } from '../findings/quiet.ts';
 import { measuredValueOf } from './incident.ts';

@@ -1,5 +1,6 @@
 /** A problem is the life of one finding, from its first evidence to its end. Only the tracker changes a problem. */
-import type { Finding, IncidentInfo, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding, IncidentInfo } from '@starling/monitor/api';
 import type { FinderView } from '../../records/finder-view.ts';
 import type { WithdrawalReason } from '../rules/withdrawals.ts';
 import type { Start } from './stopwatch.ts';

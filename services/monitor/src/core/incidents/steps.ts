@@ -2,7 +2,7 @@
  * The steps of a log entry, which record how its finding has changed. A finding keeps its key when its cause changes, as
  * when a database first hangs and later answers with errors. The steps then give each cause its own start.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { isAbsence, kindOf } from '../findings/finding-kinds.ts';
 import type { IncidentStep, LoggedIncident } from './incident.ts';
 

@@ -1,4 +1,4 @@
-import { type Finding, inState } from '@starling/contract';
+import { type Finding, inState } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { IncidentLog } from './incident-log.ts';

@@ -2,7 +2,7 @@
  * Chooses the title that an entry of the incident log keeps. The title of a finding changes while its victims recover one
  * after another, so "shop is down" would otherwise end as "app-1 is down".
  */
-import { describeIncidentTitle, type Finding } from '@starling/contract';
+import { describeIncidentTitle, type Finding } from '@starling/monitor/api';
 import type { LoggedIncident } from './incident.ts';
 import { type Problem, rootOf } from './problem.ts';
 

@@ -8,8 +8,9 @@
  * cause, and takes over the id of the shop's incident. When the port is open again, the shop stays its victim for two
  * more minutes. If the shop is still down then, it becomes an incident of its own.
  */
-import { factsOf, type Finding, incidentIdOf, type NodeStatus, startMsOf } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { factsOf, type Finding, incidentIdOf, startMsOf } from '@starling/monitor/api';
 import { isAbsence, kindOf } from '../findings/finding-kinds.ts';
 import { allExceptions, type ExceptionSwitch, holds } from '../findings/exceptions.ts';
 import { isOfMostMachines } from '../causes/most-machines.ts';

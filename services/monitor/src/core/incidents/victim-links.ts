@@ -2,8 +2,8 @@
  * The part of the tracker that remembers which incident a problem belongs to. It links victims to their causes, keeps a
  * link while the victim recovers, and passes the id of an incident to a new cause.
  */
-import { factsOf, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { factsOf, incidentIdOf } from '@starling/monitor/api';
 import { type ExceptionSwitch, findException, holds } from '../findings/exceptions.ts';
 import { kindOf } from '../findings/finding-kinds.ts';
 import { idExceptions, refutedLinkEndsAtOnce, restartContinuesIncident } from './exceptions.ts';

@@ -1,4 +1,4 @@
-import type { PolicyEdit, RuleSetting } from '@starling/contract';
+import type { PolicyEdit, RuleSetting } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { conflictOf } from './edit-conflicts.ts';
 import { validPolicy } from './policy.fixture.ts';

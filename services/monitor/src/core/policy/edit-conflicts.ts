@@ -1,5 +1,6 @@
 /** Compares the entry that the author of an edit saw with the present entry. Edits of different fields do not conflict. */
-import { describeMute, type PolicyEdit, printable, type RuleFields, type RuleSetting } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeMute, type PolicyEdit, type RuleFields, type RuleSetting } from '@starling/monitor/api';
 import type { Policy } from './policy.ts';
 import { ruleSettingsOf } from './rule-settings.ts';
 

@@ -1,5 +1,6 @@
 /** Edits the checks, mutes and rules in the text of a policy. All other characters stay as they are, and so do the comments. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Result } from '@starling/gossip/format';
 import {
   describeMute,
   isAboutPolicyItem,
@@ -8,8 +9,7 @@ import {
   policyFieldsOf,
   type RuleFields,
   withoutLineNumber,
-} from '@starling/contract';
-import type { Result } from '@starling/gossip/format';
+} from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
 import { getNodeValue } from 'jsonc-parser';
 import { findingKinds } from '../findings/finding-kinds.ts';

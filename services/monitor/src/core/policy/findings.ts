@@ -1,5 +1,6 @@
 /** Reports the errors and the doubts of the network-wide policy. */
-import { inState, listOf, unableTo } from '@starling/contract';
+import { listOf } from '@starling/contract';
+import { inState, unableTo } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';
 import { receiversKind } from '../../records/notification-records.ts';
 import { SustainedSet } from '../../platform/sustained.ts';

@@ -4,8 +4,9 @@
  * renamed or reinstalled host. Only some nodes know of such a loss, so these nodes publish it in their policy status, and
  * every sender derives the same finding.
  */
-import { happened, inState, listOf } from '@starling/contract';
+import { listOf } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
+import { happened, inState } from '@starling/monitor/api';
 import type { KeptEntry } from '@starling/network/replicated';
 import type { Lapse } from '@starling/telemetry/feature/needs';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';

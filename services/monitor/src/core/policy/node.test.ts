@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodeStatus, RouteHandlers } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
 import { type EntrySigner, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RulesSource } from '../rules/rules-source.ts';
 import { contextOf } from '../feature/context.fixture.ts';
@@ -61,7 +62,7 @@ async function start(path: string | null = null) {
   );
   const feature = await policyFeature.start(context);
   onTestFinished(() => feature.stop?.());
-  const handlers = feature.handlers as RouteHandlers;
+  const handlers = feature.handlers as MonitorRouteHandlers;
   return {
     statuses,
     labels,

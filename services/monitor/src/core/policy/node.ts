@@ -13,8 +13,9 @@
  *
  * The saved policy is in force when `start` returns the function `policy`, and so before any rule is evaluated.
  */
-import { type PolicyResponse, ProblemError } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
 import { type NodeId, type ReplicatedEntry, runsMonitor } from '@starling/gossip/format';
+import type { PolicyResponse } from '@starling/monitor/api';
 import { type EntryRejection, operatorKeySettings, type Replica } from '@starling/network/replicated';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';

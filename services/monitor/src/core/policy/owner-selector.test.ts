@@ -1,4 +1,4 @@
-import type { Owner } from '@starling/contract';
+import type { Owner } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findDoubts } from './doubts.ts';
 import { isOwnerSelected, labelKeysOf, ownerSelectorOf } from './owner-selector.ts';

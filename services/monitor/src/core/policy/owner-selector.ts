@@ -2,7 +2,7 @@
  * The keys `namespace` and `labels.KEY` of a selector, which select findings by their Kubernetes namespace, and by the labels
  * of their namespace or workload. These keys stand among the labels of machines.
  */
-import type { Owner } from '@starling/contract';
+import type { Owner } from '@starling/monitor/api';
 import { type DocumentNode, fieldsOf, InvalidValue } from './document.ts';
 import { isSelected, type NodeSelector } from './selector.ts';
 

@@ -1,5 +1,5 @@
 /** Finds the entries of a policy that name one of its checks or rules, so that a removal can warn about these entries. */
-import type { PolicyResponse } from '@starling/contract';
+import type { PolicyResponse } from '@starling/monitor/api';
 import { findingKinds } from '../findings/finding-kinds.ts';
 import type { Policy } from './policy.ts';
 

@@ -1,4 +1,4 @@
-import { inState } from '@starling/contract';
+import { inState } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { type FindingDraft, completeFinding } from '../findings/finder.ts';
 import { IncidentLog } from '../incidents/incident-log.ts';

@@ -1,4 +1,4 @@
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { kindOf } from '../findings/finding-kinds.ts';
 
 interface CheckNames {

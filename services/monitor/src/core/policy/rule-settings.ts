@@ -1,5 +1,6 @@
 /** Lists the rules whose thresholds the settings page shows. */
-import { groupBy, type RuleSetting } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import type { RuleSetting } from '@starling/monitor/api';
 import { readRule } from '../rules/rules-file.ts';
 import { defaultRules, faultMetrics, type Rule } from '../rules/rules.ts';
 import type { RuleChange } from './sections/rules.ts';

@@ -1,6 +1,7 @@
 /** Converts the conditions that each node publishes about its own machine to findings. */
-import { type NodeStatus, printable, type Statement, withRemark } from '@starling/contract';
+import { type NodeStatus, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { type Statement, withRemark } from '@starling/monitor/api';
 import { factsInCondition } from '../../records/earlier-texts.ts';
 import { kindOf } from '../findings/finding-kinds.ts';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';

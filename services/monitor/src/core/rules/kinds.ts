@@ -2,7 +2,7 @@
  * The kinds of findings about monitoring itself: faulty rules, unreadable metric sources and an expiring node
  * certificate.
  */
-import { inState, unableTo } from '@starling/contract';
+import { inState, unableTo } from '@starling/monitor/api';
 import type { FindingKinds } from '../findings/finding-kind.ts';
 
 export const conditionKinds: FindingKinds = {

@@ -1,5 +1,5 @@
 /** The default rules about disks, memory, CPUs and hardware, each with its meaning and advice. */
-import { happened, inState, timeless, unableTo } from '@starling/contract';
+import { happened, inState, timeless, unableTo } from '@starling/monitor/api';
 import type { FindingKinds, RuleFacts } from '../findings/finding-kind.ts';
 import { quietIf } from '../findings/quiet.ts';
 

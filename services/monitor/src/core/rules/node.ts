@@ -11,9 +11,10 @@
  * A program that embeds the network evaluates no rule, so one node does that for the program (programs/program-rules.ts).
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isProgram, type RulesResponse } from '@starling/contract';
+import { isProgram } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
+import type { RulesResponse } from '@starling/monitor/api';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, Provider } from '../feature/feature.ts';

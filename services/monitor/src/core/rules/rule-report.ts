@@ -1,6 +1,7 @@
 /** Describes a node's rules and the series that they match, for `starling rules` and the API. */
-import { type NodeStatus, type RuleInfo } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
+import type { RuleInfo } from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
 import { MetricCatalog } from './metric-catalog.ts';
 import { ruleOf } from './overflow.ts';

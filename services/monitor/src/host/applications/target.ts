@@ -1,5 +1,5 @@
 /** What the finders of containers and of pods hand to the scraper. */
-import type { GapReasonName } from '@starling/contract';
+import type { GapReasonName } from '@starling/monitor/api';
 import type { Declaration } from './declaration.ts';
 
 export interface Obstacle {

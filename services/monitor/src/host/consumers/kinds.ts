@@ -1,5 +1,5 @@
 /** The default rules about a machine's workloads: OOM kills at a memory limit, and failed or throttled systemd units. */
-import { happened, inState } from '@starling/contract';
+import { happened, inState } from '@starling/monitor/api';
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { statementOfFailedUnit } from './unit-statement.ts';

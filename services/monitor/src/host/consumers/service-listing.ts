@@ -1,5 +1,6 @@
 /** Answers `GET /v1/services` from the records of all hosts. */
-import { containsName, type HostServicesResponse, printable } from '@starling/contract';
+import { containsName, printable } from '@starling/contract';
+import type { HostServicesResponse } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { historyMinutes, servicesKind } from './services-record.ts';

@@ -2,8 +2,9 @@
  * Turns the scan of the workloads into the series of CPU and memory of each service. A series has the name of a service or
  * a workload, and not of a pod or a container id, so its chart continues across a rollout. Each replica has its own series.
  */
-import { decodeContainer, decodeUnit, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
+import { decodeContainer, decodeUnit } from '@starling/monitor/api';
 import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { workloadOfPod } from '../../machine/pod-names.ts';

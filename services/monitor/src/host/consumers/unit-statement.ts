@@ -1,5 +1,5 @@
 /** Words a failed systemd unit by its result, such as `redis on db-1 was killed (signal 9)`. */
-import { happened, type Statement } from '@starling/contract';
+import { happened, type Statement } from '@starling/monitor/api';
 import type { RuleFacts } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Finding, firstCommandOf } from '@starling/contract';
+import { type Finding, firstCommandOf } from '@starling/monitor/api';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ContainerRun, runAfter, runAsListed } from '../../machine/container-runs.ts';
 import { endingOfContainer } from '../../machine/endings.ts';

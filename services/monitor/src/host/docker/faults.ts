@@ -1,5 +1,6 @@
 /** Decides which containers are in trouble, and words their findings. */
-import { happened, inState, listOf, type Statement, timeless, withRemark } from '@starling/contract';
+import { listOf } from '@starling/contract';
+import { happened, inState, type Statement, timeless, withRemark } from '@starling/monitor/api';
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { type ContainerAbsence, type ContainerFault, containerStatesKind } from '../../records/container-states.ts';

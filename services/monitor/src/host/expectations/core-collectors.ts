@@ -1,5 +1,5 @@
 /** The line that says what is watched begins with CPU, memory and disks. That is true only while their collectors work. */
-import type { GapReasonName } from '@starling/contract';
+import type { GapReasonName } from '@starling/monitor/api';
 import { coreSubjects } from '../../records/gap-subjects.ts';
 import type { Reading } from '@starling/telemetry/feature/feature';
 

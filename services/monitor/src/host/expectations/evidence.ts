@@ -3,8 +3,8 @@
  * faults that are still within their grace period. A closed port is harmless during a restart, but not while a check fails
  * because of the port. So the node publishes the suspicion at once, and the suspicion is shown only while it has a victim.
  */
-import { happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { happened } from '@starling/monitor/api';
 import { kindNumbers } from '../../manifest.ts';
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';

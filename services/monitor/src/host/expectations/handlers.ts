@@ -2,20 +2,15 @@
  * HTTP handlers that list the ports, mounts and other things that machines are expected to have, and that stop
  * expecting such a thing ("retire" it).
  */
-import {
-  type ExpectationsResponse,
-  listOf,
-  type NodeStatus,
-  ProblemError,
-  type RouteHandlers,
-} from '@starling/contract';
+import { listOf, type NodeStatus, ProblemError } from '@starling/contract';
+import type { ExpectationsResponse, MonitorRouteHandlers } from '@starling/monitor/api';
 import { flatMapInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.ts';
 import { type RetireRequests, retireSubject } from './retire-requests.ts';
 
-export function expectationHandlers(context: FeatureContext, requests: RetireRequests): Partial<RouteHandlers> {
+export function expectationHandlers(context: FeatureContext, requests: RetireRequests): Partial<MonitorRouteHandlers> {
   const { network, clock, log } = context;
   return {
     listExpectations: async ({ query }) => {

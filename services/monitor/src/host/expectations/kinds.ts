@@ -2,7 +2,7 @@
  * The default rules for things that used to work on a machine: ports, mounts, the default route, DNS and link speeds.
  * Their metrics exist only during and shortly after a fault.
  */
-import { inState, type Statement } from '@starling/contract';
+import { inState, type Statement } from '@starling/monitor/api';
 import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { quietIf } from '../../core/findings/quiet.ts';

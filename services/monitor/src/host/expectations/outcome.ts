@@ -1,5 +1,5 @@
 /** Decides what has become of a finding about a port that has stalled. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { KindEnds, Verdict } from '../../core/incidents/problem.ts';
 import type { FinderView } from '../../records/finder-view.ts';

@@ -1,5 +1,5 @@
 /** Partial faults of a machine's name servers: their record (PROTOCOL 4.23) and their findings. */
-import { inState, type Statement } from '@starling/contract';
+import { inState, type Statement } from '@starling/monitor/api';
 import { kindNumbers } from '../../manifest.ts';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';

@@ -2,7 +2,8 @@
  * Adds the facts `service`, `unit`, `port`, `ended`, `ending` and `signal`, and a title, to every finding about a port or a
  * unit, from any feature, and names the service in its statement. The absence of a machine gets the fact `services`.
  */
-import { factsOf, type Finding, isServiceName, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { factsOf, type Finding, isServiceName } from '@starling/monitor/api';
 import { parseSubject, type Subject } from '../../core/causes/subject.ts';
 import { type FinderView, withStatement } from '../../core/findings/finder.ts';
 import { isAbsence, isLateness, kindOf } from '../../core/findings/finding-kinds.ts';

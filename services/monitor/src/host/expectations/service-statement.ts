@@ -7,7 +7,7 @@ import {
   isServiceName,
   type Statement,
   withRemark,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 
 const killed = happened('was killed (signal 9)');
 

@@ -1,5 +1,5 @@
 /** Makes one failing disk one incident, and gives one filling disk one forecast. */
-import { diskOfResource, factsOf, type Finding } from '@starling/contract';
+import { diskOfResource, factsOf, type Finding } from '@starling/monitor/api';
 import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { completeFinding, type FinderView } from '../../core/findings/finder.ts';

@@ -1,5 +1,5 @@
 /** The default rules about limits, forecasts, hardware and the hypervisor. */
-import { inState, type Statement, timeless } from '@starling/contract';
+import { inState, type Statement, timeless } from '@starling/monitor/api';
 import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
 

@@ -2,7 +2,7 @@
  * The default rules about jobs. They evaluate the metrics that `starling job` writes into a text file, and the metrics
  * that node.ts derives.
  */
-import { happened, inState, timeless } from '@starling/contract';
+import { happened, inState, timeless } from '@starling/monitor/api';
 import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.ts';
 
 /** A job fails only at its next run. */

@@ -1,7 +1,8 @@
 /**
  * These tests simulate the DNS and API probes of several machines, and check the resulting findings, in virtual time.
  */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { TaskGroup } from '@starling/runtime';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, type FinderView, finderViewOf, runFinders } from '../../core/findings/finder.ts';

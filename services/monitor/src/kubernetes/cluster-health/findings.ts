@@ -1,5 +1,6 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
-import { factsOf, type Finding, groupBy, nounOfMembers, startMsOf, unableTo } from '@starling/contract';
+import { groupBy, nounOfMembers } from '@starling/contract';
+import { factsOf, type Finding, startMsOf, unableTo } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.ts';
 import { togetherMs } from '../../core/findings/began-together.ts';

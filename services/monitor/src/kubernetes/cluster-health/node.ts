@@ -10,7 +10,8 @@
  *
  * Platforms replace or hide some parts. Such a part counts only after an answer of its own program, and is a gap until then.
  */
-import { type AsOf, gapReasonOf, type NodeStatus } from '@starling/contract';
+import type { AsOf, NodeStatus } from '@starling/contract';
+import { gapReasonOf } from '@starling/monitor/api';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { settingNames } from '../../manifest.ts';

@@ -2,7 +2,8 @@
  * Presents cluster DNS, Services and the API server as built-in checks, so that the web UI lists them beside users'
  * checks.
  */
-import { type CheckInfo, groupBy, nounOfMembers, printable, zoneOf } from '@starling/contract';
+import { groupBy, nounOfMembers, printable, zoneOf } from '@starling/contract';
+import type { CheckInfo } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { decideVerdict, reportDegradation } from '../../core/verdicts/verdict.ts';
 import { clusterNames } from '../../records/kubernetes/cluster-names.ts';

@@ -1,5 +1,5 @@
 /** Words the faults of the parts of a cluster, for most machines and for one machine. */
-import { inState, type Statement, timeless, unableTo } from '@starling/contract';
+import { inState, type Statement, timeless, unableTo } from '@starling/monitor/api';
 import type { Part } from './details-record.ts';
 
 /** @param machines such as `all machines` or `4 of 5 machines` */

@@ -1,5 +1,6 @@
 /** Works out which named Kubernetes cluster a finding concerns. Messages, printed commands and Prometheus show the name. */
-import { factsOf, type Finding, kubernetesClusterOf } from '@starling/contract';
+import { kubernetesClusterOf } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import type { FinderView } from '../../records/finder-view.ts';
 import { clusterNames } from '../../records/kubernetes/cluster-names.ts';

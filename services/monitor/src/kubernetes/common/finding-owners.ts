@@ -1,5 +1,6 @@
 /** Works out which namespace and workload a finding concerns. Routes, silences, Prometheus and the web UI select by them. */
-import { factsOf, type Finding, type Owner, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { factsOf, type Finding, type Owner } from '@starling/monitor/api';
 import type { FinderView } from '../../records/finder-view.ts';
 import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.ts';
 import { serviceOfHost } from '../../platform/kubernetes/selection.ts';

@@ -1,5 +1,6 @@
 /** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
-import { groupBy, type Statement } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import type { Statement } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { FindingDraft } from '../../core/findings/finder.ts';
 import { conditionEffects, isCertainFault } from './node-conditions.ts';

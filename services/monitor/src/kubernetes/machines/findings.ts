@@ -1,7 +1,8 @@
 /**
  * Turns Kubernetes reports about machines into findings. Planned removals raise no finding, and faults get a reason.
  */
-import { type Finding, inState, type NodeStatus, printable } from '@starling/contract';
+import { type NodeStatus, printable } from '@starling/contract';
+import { type Finding, inState } from '@starling/monitor/api';
 import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
 import { type GraphPart, subjectId } from '../../core/causes/subject.ts';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';

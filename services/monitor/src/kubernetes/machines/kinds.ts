@@ -1,5 +1,5 @@
 /** The kinds of findings that come from what Kubernetes reports about its machines. */
-import { inState } from '@starling/contract';
+import { inState } from '@starling/monitor/api';
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 /**

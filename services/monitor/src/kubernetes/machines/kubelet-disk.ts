@@ -2,7 +2,7 @@
  * Derives a metric for the file systems on which the kubelet keeps pods and images, so that a rule can warn before
  * evictions.
  */
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { imageCacheShare } from './kinds.ts';
 import { withQuietIf } from '../../core/findings/quiet.ts';

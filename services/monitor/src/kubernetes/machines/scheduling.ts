@@ -1,5 +1,5 @@
 /** Reads the cordon and the taints of one machine from the Kubernetes API, when somebody opens the page of that machine. */
-import type { RouteHandlers } from '@starling/contract';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { findNode } from '@starling/telemetry/members/find-node';
 import type { Cluster } from '../../platform/kubernetes/cluster.ts';
@@ -11,7 +11,7 @@ const maxRequests = 4;
 export function schedulingHandler(
   { network, self }: Pick<FeatureContext, 'network' | 'self'>,
   cluster: Cluster | undefined,
-): RouteHandlers['getScheduling'] {
+): MonitorRouteHandlers['getScheduling'] {
   let requests = 0;
   return async ({ query }) => {
     const { id, labels } = findNode(network.statuses(), query.node ?? self.id);

@@ -2,7 +2,8 @@
  * Reports crashing, throttled and evicted containers, with one finding for each machine and kind of problem. A workload
  * that crashes on several machines is one finding about the workload.
  */
-import { type Finding, happened, inState, listOf, type Statement, timeless } from '@starling/contract';
+import { listOf } from '@starling/contract';
+import { type Finding, happened, inState, type Statement, timeless } from '@starling/monitor/api';
 import { parseSubject, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { append } from '../../records/kubernetes/agreement.ts';

@@ -2,7 +2,8 @@
  * Joins the edges that the machines have learned with what the watchers know about Services. A workload needs the Services
  * that it calls, and a Service needs its workloads. While calls fail, the caller also needs the path to the Service.
  */
-import { groupBy, happened, listOf, type Statement, unableTo } from '@starling/contract';
+import { groupBy, listOf } from '@starling/contract';
+import { happened, type Statement, unableTo } from '@starling/monitor/api';
 import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { togetherMs } from '../../core/findings/began-together.ts';

@@ -1,5 +1,6 @@
 /** Turns the agreed reports about workloads into findings, and into edges of the graph of what needs what. */
-import { describePlace, inState, type Statement, unableTo } from '@starling/contract';
+import { describePlace } from '@starling/contract';
+import { inState, type Statement, unableTo } from '@starling/monitor/api';
 import { clusterNames } from '../../records/kubernetes/cluster-names.ts';
 import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';

@@ -2,7 +2,8 @@
  * Lists all workloads for the web UI. Only their problems are gossiped, so the asked node watches the workloads itself while
  * somebody keeps asking. An elected watcher uses one watch for both purposes.
  */
-import { ownerOfName, type PodsResponse, ProblemError, type WorkloadsResponse } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
+import { ownerOfName, type PodsResponse, type WorkloadsResponse } from '@starling/monitor/api';
 import type { Scheduler, Task } from '@starling/runtime';
 import type {
   Cluster,

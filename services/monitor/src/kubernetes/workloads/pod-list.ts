@@ -1,5 +1,5 @@
 /** Builds the answer about the pods of one workload, for the page of that workload. */
-import type { PodsResponse } from '@starling/contract';
+import type { PodsResponse } from '@starling/monitor/api';
 import type { Amounts, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 
 const maxPods = 200;

@@ -1,5 +1,5 @@
 /** Tells whether the watchers of a cluster would still report a fault of a workload or a Service. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { parseSubject } from '../../core/causes/subject.ts';
 import { workloadOf } from '../../core/incidents/outcome.ts';
 import type { Verdict } from '../../core/incidents/problem.ts';

@@ -1,4 +1,5 @@
-import { type Finding, headlineOf, type NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { type Finding, headlineOf } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
 import { findingsOf } from '../../status-findings.ts';

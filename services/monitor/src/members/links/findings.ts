@@ -1,5 +1,6 @@
 /** Words the located network faults as findings. */
-import { compareNames, type Finding, happened, listOf, unableTo } from '@starling/contract';
+import { compareNames, listOf } from '@starling/contract';
+import { type Finding, happened, unableTo } from '@starling/monitor/api';
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import type { Testimony } from './blame.ts';

@@ -1,4 +1,5 @@
-import { type Finding, headlineOf, type NodeStatus, sortFindings } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { type Finding, headlineOf, sortFindings } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { sidesOf } from '../../../../gateway/src/sides.ts';
 import { completeFinding, finderViewOf } from '../../core/findings/finder.ts';

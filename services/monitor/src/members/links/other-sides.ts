@@ -2,22 +2,16 @@
  * Merges the findings from both sides of a network partition, for the web UI and `starling status`. A node knows
  * nothing about the other side, but a gateway that reaches both sides can pass on what each side reports.
  */
-import {
-  type Disagreement,
-  factsOf,
-  type Finding,
-  inState,
-  isLossOfAllSenders,
-  listOf,
-  type NodeStatus,
-} from '@starling/contract';
+import { listOf, type NodeStatus } from '@starling/contract';
+import type { MonitorDisagreement } from '@starling/monitor/api';
+import { factsOf, type Finding, inState, isLossOfAllSenders } from '@starling/monitor/api';
 import { kindOf, isAbsence } from '../../core/findings/finding-kinds.ts';
 import { finderViewOf, type NetworkSnapshot, withText } from '../../core/findings/finder.ts';
 
-type Side = NonNullable<Disagreement['sides']>[number];
+type Side = NonNullable<MonitorDisagreement['sides']>[number];
 
 /** Returns the nodes that look missing from this side of a network partition, but are alive on another side. */
-export function runningElsewhere(view: NetworkSnapshot, disagreement: Disagreement | null): ReadonlySet<string> {
+export function runningElsewhere(view: NetworkSnapshot, disagreement: MonitorDisagreement | null): ReadonlySet<string> {
   const reporting = new Set(otherSidesOf(view, disagreement).flatMap((side) => side.reporting));
   return new Set(view.nodes.flatMap(({ id, state }) => (reporting.has(id) && isUnreached(state) ? id : [])));
 }
@@ -29,7 +23,7 @@ export function runningElsewhere(view: NetworkSnapshot, disagreement: Disagreeme
 export function withOtherSides(
   findings: readonly Finding[],
   view: NetworkSnapshot,
-  disagreement: Disagreement | null,
+  disagreement: MonitorDisagreement | null,
 ): readonly Finding[] {
   const sides = otherSidesOf(view, disagreement);
   if (sides.length === 0) return findings;
@@ -58,7 +52,7 @@ export function withOtherSides(
 }
 
 /** Returns the sides of a network partition other than the side of the node that the user is viewing. */
-function otherSidesOf({ asOf }: NetworkSnapshot, disagreement: Disagreement | null): readonly Side[] {
+function otherSidesOf({ asOf }: NetworkSnapshot, disagreement: MonitorDisagreement | null): readonly Side[] {
   return disagreement?.sides?.filter(({ reporting }) => !reporting.includes(asOf.node)) ?? [];
 }
 

@@ -1,6 +1,7 @@
 /** Summarizes packet loss and round-trip times for the whole network, from the link reports of all nodes. */
-import { groupBy, type NetworkResponse, type NodeStatus } from '@starling/contract';
+import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { NetworkResponse } from '@starling/monitor/api';
 import { type FaultyLink, type LinkReport, shortZoneOf } from './record.ts';
 import { medianOf } from '../../platform/statistics.ts';
 

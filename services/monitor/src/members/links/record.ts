@@ -2,8 +2,9 @@
  * The wire format of a node's link report (record kind 1,024): its loss and round-trip totals, and up to four bad links
  * (PROTOCOL 4.18).
  */
-import { type NetworkResponse, zoneOf } from '@starling/contract';
+import { zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
+import type { NetworkResponse } from '@starling/monitor/api';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { kindNumbers } from '../../manifest.ts';
 

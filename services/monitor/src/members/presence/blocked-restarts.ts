@@ -6,7 +6,8 @@
  *
  * A node that is absent stays in the incident, because the restart may have happened. An untrusted node does not.
  */
-import { type Finding, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
 import { statementOfRule } from '../../core/rules/findings.ts';
 import { namesOf, reportsOf, type RuleReport } from './rule-reports.ts';

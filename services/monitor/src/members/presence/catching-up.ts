@@ -1,7 +1,8 @@
 /**
  * The findings of a node that has just started and is still downloading the state of a large network (PROTOCOL 9.8).
  */
-import { type Finding, formatCount, inState } from '@starling/contract';
+import { formatCount } from '@starling/contract';
+import { type Finding, inState } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
 

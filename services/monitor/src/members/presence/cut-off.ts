@@ -10,7 +10,6 @@
 import {
   compareNames,
   describePlace,
-  inState,
   isProgram,
   isReplica,
   listOf,
@@ -18,8 +17,8 @@ import {
   nounOfMembers,
   type Place,
   placesOf,
-  type Statement,
 } from '@starling/contract';
+import { inState, type Statement } from '@starling/monitor/api';
 import { type GraphPart, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';

@@ -5,7 +5,8 @@
  *
  * As in failed-renewals.ts, the incident keeps its key after the expiry, when each node notifies alone.
  */
-import { type Finding, formatTimestamp, groupBy } from '@starling/contract';
+import { formatTimestamp, groupBy } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
 import type { ExpiryFacts } from '../../core/rules/certificates.ts';
 import { expiryRule, withoutOwnExpiries } from './failed-renewals.ts';

@@ -7,7 +7,8 @@
  * must be known as critical to all senders before the first expiry, and must keep its key afterwards. Otherwise each node
  * would send messages of its own.
  */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
 import type { ExpiryFacts } from '../../core/rules/certificates.ts';

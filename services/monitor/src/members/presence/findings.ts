@@ -2,18 +2,8 @@
  * Findings about nodes that are absent, have a wrong clock, use the same key as another process, or publish unreadable
  * records.
  */
-import {
-  formatSpan,
-  happened,
-  inState,
-  isExpected,
-  isReplica,
-  listOf,
-  type NodeStatus,
-  startMsOf,
-  type Statement,
-  timeless,
-} from '@starling/contract';
+import { formatSpan, isExpected, isReplica, listOf, type NodeStatus } from '@starling/contract';
+import { happened, inState, startMsOf, type Statement, timeless } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { subjectId } from '../../core/causes/subject.ts';
 import { togetherMs } from '../../core/findings/began-together.ts';

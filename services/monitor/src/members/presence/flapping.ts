@@ -3,7 +3,8 @@
  * IP address. Each node publishes how often it has lost all its peers. From the second outage on, a single finding
  * about the flapping replaces the repeated "missing" findings.
  */
-import { listOf, type NodeStatus, timeless } from '@starling/contract';
+import { listOf, type NodeStatus } from '@starling/contract';
+import { timeless } from '@starling/monitor/api';
 import { kindNumbers } from '../../manifest.ts';
 import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';

@@ -1,5 +1,5 @@
 /** Notes about the way into the network: a node that waits for its first peer, and a network that has lost its seeds. */
-import { inState } from '@starling/contract';
+import { inState } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
 

@@ -6,7 +6,8 @@
  * finding from that report. The finding has the same key on all nodes, so the senders send one alert.
  * A member can invent a report, so the finding alerts only if two members agree, or if there is no second member to ask.
  */
-import { type Finding, groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
+import { groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { completeFinding, type FinderView } from '../../core/findings/finder.ts';

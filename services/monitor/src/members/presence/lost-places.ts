@@ -9,9 +9,7 @@
 import {
   compareNames,
   describePlace,
-  type Finding,
   groupBy,
-  inState,
   isExpected,
   listOf,
   type NodeStatus,
@@ -19,6 +17,7 @@ import {
   placesOf,
 } from '@starling/contract';
 import { type NodeId, truncateText } from '@starling/gossip/format';
+import { type Finding, inState } from '@starling/monitor/api';
 import { hostOfReplica } from '../../core/causes/replica-hosts.ts';
 import { placeSubjectOf } from '../../core/causes/subject.ts';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';

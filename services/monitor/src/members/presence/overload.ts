@@ -3,7 +3,8 @@
  * collectors time out, and its peers lose it again and again. Each node publishes when its process has stalled, and one
  * finding about the overload inhibits these symptoms.
  */
-import { factsOf, type Finding, formatSpan, inState } from '@starling/contract';
+import { formatSpan } from '@starling/contract';
+import { factsOf, type Finding, inState } from '@starling/monitor/api';
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../records/stalls.ts';

@@ -1,5 +1,6 @@
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { withoutInhibited } from '../../../../../test/support/findings.ts';
 import type { RunningFeature } from '../../core/feature/feature.ts';

@@ -3,7 +3,8 @@
  *
  *     the certificate of Starling on web-1 has expired: the node watches and notifies alone, and cannot see web-2
  */
-import { type Finding, isExpected, listOf } from '@starling/contract';
+import { isExpected, listOf } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { ownExpiryOf } from '../../records/expired-certificates.ts';
 

@@ -6,8 +6,9 @@
  * were reported lost, or said farewell, at that time. For example, the shops behind routers fall silent when their only seed
  * reboots. A shop that dies beside a running seed is reported by that seed, and is never held back.
  */
-import { type Finding, type NodeStatus, placesOf } from '@starling/contract';
+import { type NodeStatus, placesOf } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
+import type { Finding } from '@starling/monitor/api';
 import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.ts';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { nodeById } from '../../platform/node-by-id.ts';

@@ -1,5 +1,6 @@
 /** Collects the nodes on which a rule fires, so that one finding about their common cause can replace their own findings. */
-import { isExpected, listOf, type NodeStatus, startMsOf } from '@starling/contract';
+import { isExpected, listOf, type NodeStatus } from '@starling/contract';
+import { startMsOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { conditionFactsKind, namedFactsOf } from '../../core/rules/facts.ts';
 import type { NamedFacts } from '@starling/telemetry/records/conditions';

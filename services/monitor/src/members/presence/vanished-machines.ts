@@ -2,8 +2,8 @@
  * Forgets the ephemeral machines that vanished a day ago, if nothing needs them. Otherwise each spot instance would keep
  * its row, its finding and its records on every node for good.
  */
-import { type Finding, startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import { type Finding, startMsOf } from '@starling/monitor/api';
 import type { Needs } from '../../core/feature/needs.ts';
 
 const keptForMs = 24 * 3_600_000;

@@ -1,13 +1,6 @@
 /** Derives from a node's restarts whether it is in a crash loop, and why it was absent. */
-import {
-  factsOf,
-  type Finding,
-  formatRoundSpan,
-  formatSpan,
-  type NodeStatus,
-  nounOfMembers,
-  startMsOf,
-} from '@starling/contract';
+import { formatRoundSpan, formatSpan, type NodeStatus, nounOfMembers } from '@starling/contract';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';
 import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';

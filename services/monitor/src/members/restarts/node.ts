@@ -8,7 +8,7 @@
  * For example, three crashes within 15 minutes become one `crash-loop` finding, which replaces the findings about each
  * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Provider } from '../../core/feature/feature.ts';

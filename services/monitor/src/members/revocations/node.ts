@@ -1,5 +1,5 @@
 /** Applies the revocations as every node does, and reports when an operator has revoked this node itself. */
-import { inState } from '@starling/contract';
+import { inState } from '@starling/monitor/api';
 import { operatorKeySettings } from '@starling/network/replicated';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { FindingDraft } from '../../core/findings/finder.ts';

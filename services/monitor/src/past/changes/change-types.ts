@@ -1,8 +1,9 @@
 /**
  * For each type of machine change, such as a reboot: its wording, and how likely it is to have caused a later fault.
  */
-import { type Change as ListedChange, packagesOf, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { type Change as ListedChange, packagesOf } from '@starling/monitor/api';
 import { isCreation } from '../../records/kubernetes/report-texts.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import type { FormerRevision } from '../../records/kubernetes/workload-types.ts';

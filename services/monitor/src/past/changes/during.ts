@@ -1,5 +1,5 @@
 /** Chooses the changes for the report of an incident, such as the restart that has ended the incident. */
-import type { Change, Finding } from '@starling/contract';
+import type { Change, Finding } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { toListedChange } from './change-types.ts';

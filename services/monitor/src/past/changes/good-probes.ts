@@ -2,7 +2,7 @@
  * Tells whether the failing sites of an incident have worked during a span of time. The last good probe alone cannot tell:
  * that probe often falls into a rollout, while both the old and the new release answer.
  */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import type { PassSeries } from '../../core/causes/subject.ts';
 

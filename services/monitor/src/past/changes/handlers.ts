@@ -1,5 +1,6 @@
 /** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
-import { type ChangesResponse, rejectRequest, type RouteHandlers } from '@starling/contract';
+import { rejectRequest } from '@starling/contract';
+import type { ChangesResponse, MonitorRouteHandlers } from '@starling/monitor/api';
 import { readTime } from '@starling/runtime';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
@@ -16,7 +17,7 @@ const maxListed = 5_000;
 export function changeHandlers(
   { network, self, clock, graph }: Needs<'network' | 'self' | 'clock' | 'graph'>,
   addMark: (mark: JournalEntry, id?: number) => void,
-): Pick<RouteHandlers, 'listChanges' | 'getServicePast' | 'addMark'> {
+): Pick<MonitorRouteHandlers, 'listChanges' | 'getServicePast' | 'addMark'> {
   const list = (from = '24h', node?: string): ChangesResponse => {
     const view = currentViewOf(network);
     // Restore the "+" of a time zone offset, which URL decoding turns into a space if the client did not escape it.

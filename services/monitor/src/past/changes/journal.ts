@@ -2,7 +2,8 @@
  * Keeps the list of a machine's recent changes, such as upgrades and restarts. Routine changes, such as a nightly
  * restart, are left out.
  */
-import { hourMs, packagesOf } from '@starling/contract';
+import { hourMs } from '@starling/contract';
+import { packagesOf } from '@starling/monitor/api';
 import { typeDefinitions } from './change-types.ts';
 import { withDropped } from './dropped-changes.ts';
 import { burstGapMs, isWithin } from './file-changes.ts';

@@ -14,7 +14,8 @@
  * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
  * as their kernel version (shared-facts.ts).
  */
-import { type Finding, isReplica } from '@starling/contract';
+import { isReplica } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { readBoolean, setting } from '@starling/runtime';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { consumerSettings } from '@starling/telemetry/machine/settings';

@@ -1,5 +1,6 @@
 import { renameSync, utimesSync } from 'node:fs';
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { completeFinding, finderViewOf } from '../../core/findings/finder.ts';
 import type { Machine } from '../../machine/machine.ts';

@@ -1,5 +1,5 @@
 /** Says to which subjects of the graph a change belongs. `isOfOtherApplication` in the contract compares them with a path. */
-import { fileChangeTypes } from '@starling/contract';
+import { fileChangeTypes } from '@starling/monitor/api';
 import { type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { DeclaredChange } from '../../records/kubernetes/declared-change.ts';
 import type { JournalEntry } from './record.ts';

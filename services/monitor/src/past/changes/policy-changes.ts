@@ -1,6 +1,6 @@
 /** Remembers which rules and checks the latest policy has changed, since the policy can concern only their findings. */
 import { isDeepStrictEqual } from 'node:util';
-import { factsOf, type Finding, startMsOf } from '@starling/contract';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { findingKinds } from '../../core/findings/finding-kinds.ts';
 import type { PolicyInForce } from '../../core/policy/policy.ts';
 import type { PolicyChanges } from './relevance.ts';

@@ -1,4 +1,5 @@
-import { describeGroup, type Finding, type NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { describeGroup, type Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
 import { graphOf } from '../../core/causes/graph.fixture.ts';
 import { readPolicy, type PolicyInForce } from '../../core/policy/policy.ts';

@@ -2,17 +2,16 @@
  * Adds the recent changes, such as an edited file, to the cause of an incident. The place of a change must lie on the path
  * of the incident (relevance.ts), and its time decides its rank (selection.ts).
  */
+import { groupBy, printable } from '@starling/contract';
 import {
   type Change,
   describeChangesBefore,
   describeTimeBefore,
   type Finding,
-  groupBy,
   type Lead,
-  printable,
   raisesAlert,
   startMsOf,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { hasOnlyScatteredHarm, isWitnessedCause } from '../../core/causes/leads.ts';
 import type { FinderView } from '../../core/findings/finder.ts';

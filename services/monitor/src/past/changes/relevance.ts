@@ -4,6 +4,7 @@
  * /etc/hosts, a firewall and a library belong to no service. A change with an owner (owners.ts) must not belong to another
  * application. The time of a change decides the rest (preceding.ts).
  */
+import type { NodeId } from '@starling/gossip/format';
 import {
   type Change,
   factsOf,
@@ -11,8 +12,7 @@ import {
   type Finding,
   isOfOtherApplication,
   startMsOf,
-} from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
+} from '@starling/monitor/api';
 import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.ts';
 import { hasOnlyScatteredHarm } from '../../core/causes/leads.ts';
 import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from '../../core/causes/subject.ts';

@@ -4,7 +4,8 @@
  * A change is _fresh_ if it has happened, or taken effect, between the last good probe and the first bad one. A probe that
  * has passed since a change shows that the change did no immediate harm, so such a change ranks after all fresh changes.
  */
-import { factsOf, fileChangeTypes, type Finding, groupBy, startMsOf } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { factsOf, fileChangeTypes, type Finding, startMsOf } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { type PlacedChange, typeDefinitions } from './change-types.ts';

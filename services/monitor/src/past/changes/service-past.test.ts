@@ -1,4 +1,4 @@
-import type { Change } from '@starling/contract';
+import type { Change } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { Graph } from '../../core/causes/graph.ts';
 import { pastOfService } from './service-past.ts';

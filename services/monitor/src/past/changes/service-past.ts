@@ -1,5 +1,6 @@
 /** Selects the changes and the series of one service. Messages use the same path and the same rule of owners (relevance.ts). */
-import { type Change, filterOf, isOwnerOnPath, partsOfServices, type ServicePast } from '@starling/contract';
+import { filterOf } from '@starling/contract';
+import { type Change, isOwnerOnPath, partsOfServices, type ServicePast } from '@starling/monitor/api';
 import { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 import { probeSeriesOf, servicesAmong, usageSeriesOf } from '../common/selected-series.ts';

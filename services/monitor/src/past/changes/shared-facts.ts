@@ -2,8 +2,9 @@
  * When several machines have the same fault, looks for a recent change or a property (kernel, system, label) that all
  * of these machines share and that no other machine has.
  */
-import { type Finding, type NodeStatus, packagesOf, printable, startMsOf } from '@starling/contract';
+import { type NodeStatus, printable } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
+import { type Finding, packagesOf, startMsOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { type PlacedChange, typeDefinitions } from './change-types.ts';
 import { isFoundByScan, isPackageRun } from './journal.ts';

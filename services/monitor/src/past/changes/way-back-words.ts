@@ -1,5 +1,5 @@
 /** The two forms of a way back: a return to a state that worked, and the list of the earlier states. */
-import type { Change } from '@starling/contract';
+import type { Change } from '@starling/monitor/api';
 import type { PlacedChange } from './change-types.ts';
 import type { GoodProbes } from './good-probes.ts';
 import type { ShellText } from './shell-command.ts';

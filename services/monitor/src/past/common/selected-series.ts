@@ -1,15 +1,6 @@
 /** Selects the series of services and of rules, so that the page of a service and the report of an incident draw the same lines. */
-import {
-  factsOf,
-  filterOf,
-  type Finding,
-  printable,
-  readFilter,
-  replicaLabel,
-  replicaNumberLabel,
-  type SelectedSeries,
-  splitMetricId,
-} from '@starling/contract';
+import { filterOf, printable, readFilter, replicaLabel, replicaNumberLabel, splitMetricId } from '@starling/contract';
+import { factsOf, type Finding, type SelectedSeries } from '@starling/monitor/api';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 

@@ -1,5 +1,5 @@
 /** What a report tells people to do: about the fault, and so that it is found sooner next time. */
-import { describeQuietReason, type ExaminedService, explainQuiet, factsOf, type Finding } from '@starling/contract';
+import { describeQuietReason, type ExaminedService, explainQuiet, factsOf, type Finding } from '@starling/monitor/api';
 import { parseSubject } from '../../core/causes/subject.ts';
 import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
 import type { IncidentEntries } from './entries.ts';

@@ -1,5 +1,6 @@
 /** Finds the chain of services from the harm to the cause, while the graph still has the edges of the incident. */
-import { describeSubject, factsOf, type Finding, joinsOneService, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeSubject, factsOf, type Finding, joinsOneService } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 import { isHarm } from '../../core/findings/finding-kinds.ts';

@@ -1,4 +1,4 @@
-import type { CheckResult } from '@starling/contract';
+import type { CheckResult } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { contextOf } from '../../core/feature/context.fixture.ts';

@@ -2,16 +2,8 @@
  * The charts that an incident keeps. The results of probes last two hours and the fine values of a machine one hour, so
  * a chart is read again and again while its incident lasts, and keeps the values that its source has lost.
  */
-import {
-  type CheckResult,
-  factsOf,
-  type Finding,
-  knownTitle,
-  type MetricInfo,
-  printable,
-  type ReportChart,
-  type SiteSpan,
-} from '@starling/contract';
+import { knownTitle, type MetricInfo, printable } from '@starling/contract';
+import { type CheckResult, factsOf, type Finding, type ReportChart, type SiteSpan } from '@starling/monitor/api';
 import { parseSubject } from '../../core/causes/subject.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';

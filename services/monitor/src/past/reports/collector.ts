@@ -1,5 +1,5 @@
 /** Collects the evidence of each incident while the network still has it, and saves the evidence. */
-import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/contract';
+import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
 import { scanBlindSpots } from '../../records/gap-subjects.ts';
 import { parseSubject } from '../../core/causes/subject.ts';

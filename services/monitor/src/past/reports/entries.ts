@@ -1,5 +1,5 @@
 /** The entries of the incident log as a report reads them, and the times at which each entry was really seen to fail. */
-import { type Finding, type IncidentInfo, type Lead, wholeIncidentsOf } from '@starling/contract';
+import { type Finding, type IncidentInfo, type Lead, wholeIncidentsOf } from '@starling/monitor/api';
 import { describeIncident, type IncidentStep, type LoggedIncident } from '../../core/incidents/incident.ts';
 import { isTurn } from '../../core/incidents/steps.ts';
 import { withText } from '../../core/findings/finder.ts';

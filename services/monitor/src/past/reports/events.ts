@@ -1,13 +1,6 @@
 /** The moments on the time axis of a report: the changes, the leads, the messages, and what people did. */
-import {
-  type Change,
-  describePerson,
-  describeRequester,
-  listOf,
-  printable,
-  type ReportEvent,
-  withSigner,
-} from '@starling/contract';
+import { describePerson, describeRequester, listOf, printable, withSigner } from '@starling/contract';
+import type { Change, ReportEvent } from '@starling/monitor/api';
 import { type IncidentEntries, leadsOf, type ReportEntry } from './entries.ts';
 import type { KeptEvidence, Note } from './kept.ts';
 

@@ -1,15 +1,6 @@
 /** The first sentence of a report: the harm, how long it lasted, and its cause. */
-import {
-  describeFinding,
-  describeTitle,
-  factsOf,
-  type Finding,
-  formatCount,
-  formatSpan,
-  isOwnCheck,
-  printable,
-  type Tense,
-} from '@starling/contract';
+import { formatCount, formatSpan, printable } from '@starling/contract';
+import { describeFinding, describeTitle, factsOf, type Finding, isOwnCheck, type Tense } from '@starling/monitor/api';
 import { isWitnessedCause } from '../../core/causes/leads.ts';
 import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.ts';
 import { causesOf, type IncidentEntries, type ReportEntry, worstSecondsOf } from './entries.ts';

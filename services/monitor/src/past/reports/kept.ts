@@ -1,5 +1,6 @@
 /** What a node keeps beside its incident log for the reports, in the files `reports.json` and `report-notes.json`. */
-import { type ExaminedService, groupBy, type Person, type ReportChart, type ReportEvent } from '@starling/contract';
+import { groupBy, type Person } from '@starling/contract';
+import type { ExaminedService, ReportChart, ReportEvent } from '@starling/monitor/api';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 
 export const reportLimits = {

@@ -1,17 +1,13 @@
 /** Writes a report as Markdown, for a ticket or a coding assistant. Names, notes and quotations stay plain text in it. */
+import { type AsOf, formatCount, formatMetric, formatSpan, printable } from '@starling/contract';
 import {
-  type AsOf,
-  formatCount,
-  formatMetric,
-  formatSpan,
   type IncidentReport,
   type IncidentRow,
-  printable,
   repeatsFault,
   type ReportChart,
   type ReportRow,
   type ReportSpan,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { generalMetrics } from './charts.ts';
 
 /** How an incident has ended, as the first words of its report. */

@@ -12,7 +12,8 @@
  *     - HTTP status 500
  *     - Harm lasted: 9 min 00 s
  */
-import { parseIncidentId, ProblemError } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
+import { parseIncidentId } from '@starling/monitor/api';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { NoSettings } from '@starling/telemetry/feature/feature';

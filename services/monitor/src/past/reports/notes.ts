@@ -3,8 +3,9 @@
  * week, so each node copies the note into a file of its own. A withdrawal is a note that names the note to erase.
  */
 import { randomBytes } from 'node:crypto';
-import { maxNoteBytes, printable, ProblemError, rejectRequest } from '@starling/contract';
+import { printable, ProblemError, rejectRequest } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
+import { maxNoteBytes } from '@starling/monitor/api';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';

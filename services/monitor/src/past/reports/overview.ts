@@ -6,7 +6,7 @@ import {
   type IncidentRow,
   type Lead,
   rowsOfIncident,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isWitnessedCause } from '../../core/causes/leads.ts';
 import type { ReportEntry } from './entries.ts';
 

@@ -1,6 +1,7 @@
 /** The wire format of the notes that people add to incidents (PROTOCOL 6.14). */
-import { maxNoteBytes, personSources, printable } from '@starling/contract';
+import { personSources, printable } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
+import { maxNoteBytes } from '@starling/monitor/api';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
 import { kindNumbers } from '../../manifest.ts';

@@ -1,4 +1,4 @@
-import { type Finding, happened, type IncidentReportResponse, inState, timeless, titleOf } from '@starling/contract';
+import { type Finding, happened, type IncidentReportResponse, inState, timeless, titleOf } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import type { ReportEntry } from './entries.ts';

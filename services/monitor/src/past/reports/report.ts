@@ -1,4 +1,5 @@
 /** Builds the report of an incident. The web UI, the command line and the Markdown only present the result. */
+import { formatCount, formatSpan, groupBy, isRatio, listOf, printable } from '@starling/contract';
 import {
   describeBelowTitle,
   describeChangesBefore,
@@ -9,21 +10,15 @@ import {
   factsOf,
   type Finding,
   firstCommandOf,
-  formatCount,
-  formatSpan,
-  groupBy,
   type IncidentReport,
   type IncidentReportResponse,
-  isRatio,
   joinIncident,
-  listOf,
   namesOfAffected,
-  printable,
   raisesAlert,
   type ReportChart,
   type ReportEvent,
   type SelectedSeries,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isWitnessedCause } from '../../core/causes/leads.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { probeSeriesOf, ruleSeriesOf, usageSeriesOf } from '../common/selected-series.ts';

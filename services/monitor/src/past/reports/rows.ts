@@ -1,17 +1,16 @@
 /** The rows on the time axis of a report: the chain from the harm to the cause, and the other affected services. */
+import { groupBy, printable } from '@starling/contract';
 import {
   describeExamined,
   describeInRow,
   type ExaminedService,
   factsOf,
-  groupBy,
   isOwnCheck,
   isPartOfCause,
-  printable,
   type ReportChart,
   type ReportRow,
   type ReportSpan,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { isHarm, kindOf } from '../../core/findings/finding-kinds.ts';
 import { serviceOfRule } from '../common/selected-series.ts';
 import { labelOf } from './chain.ts';

@@ -1,4 +1,4 @@
-import { incidentIdOf } from '@starling/contract';
+import { incidentIdOf } from '@starling/monitor/api';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { expect, it } from 'vitest';
 import { completeFinding } from '../../core/findings/finder.ts';

@@ -1,5 +1,6 @@
 /** The form in which a node hands its incidents to a peer: each entry of the log, without its bulky evidence. */
-import { type Finding, parseIncidentId, personSources, printable, schemas, type Statement } from '@starling/contract';
+import { personSources, printable } from '@starling/contract';
+import { type Finding, monitorSchemas, parseIncidentId, type Statement } from '@starling/monitor/api';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { completeFinding } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
@@ -12,7 +13,7 @@ type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;
 
 export type Acknowledgement = NonNullable<Finding['acknowledged']>;
 
-const statementSchema = schemas.finding.properties.statement;
+const statementSchema = monitorSchemas.finding.properties.statement;
 const subjectTypes = ['node', 'pair', 'zone', 'network'] as const;
 const severities = ['warning', 'critical'] as const;
 const outcomes = ['open', 'resolved', 'replaced', 'removed', 'withdrawn', 'unknown'] as const;

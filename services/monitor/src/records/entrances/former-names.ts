@@ -6,7 +6,7 @@
  *     shop-web:8080          nas:8080, or shop-web.nas:8080 for a port at one address
  */
 import type { NodeId } from '@starling/gossip/format';
-import { declarerOf } from '@starling/contract';
+import { declarerOf } from '@starling/monitor/api';
 import type { FinderView } from '../finder-view.ts';
 import type { AgreedEntrance } from './agreed.ts';
 import { type Entrance, entrancesKind } from './record.ts';

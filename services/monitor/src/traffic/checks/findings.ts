@@ -2,7 +2,8 @@
  * Turns the results of service checks into findings. The states "down", "unreliable", "slow" and "unknown" share the
  * finding id `check:<name>`, so that no "resolved" message is sent just because a fault changes or results are missing.
  */
-import { type Finding, formatTimestamp, groupByEach, listOf, type NodeStatus, unableTo } from '@starling/contract';
+import { formatTimestamp, groupByEach, listOf, type NodeStatus } from '@starling/contract';
+import { type Finding, unableTo } from '@starling/monitor/api';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { subjectId } from '../../core/causes/subject.ts';
 import { isSelected } from '../../core/policy/selector.ts';

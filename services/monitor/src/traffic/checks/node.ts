@@ -26,7 +26,8 @@ import { FeatureStartError, type Reading } from '@starling/telemetry/feature/fea
 import type { Needs } from '../../core/feature/needs.ts';
 import { openEntranceSource, sourceSettings } from '../entrances/node.ts';
 import type { SuccessesOf } from '../entrances/dead-ends.ts';
-import { type CheckInfo, type CheckResult, type ChecksResponse, ProblemError, type SiteSpan } from '@starling/contract';
+import { ProblemError } from '@starling/contract';
+import type { CheckInfo, CheckResult, ChecksResponse, SiteSpan } from '@starling/monitor/api';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { checkSettings, requestsPublicSites } from '../../core/policy/check-settings.ts';
 import type { ExpectedPort } from '../../records/entrances/declaration.ts';

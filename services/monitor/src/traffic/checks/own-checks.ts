@@ -3,8 +3,9 @@
  * saves their results.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Finding, type NodeStatus, startMsOf, zoneOf } from '@starling/contract';
+import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { type Finding, startMsOf } from '@starling/monitor/api';
 import { canonicalIp, type Task } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';

@@ -1,5 +1,5 @@
 /** Docker's proxy accepts every connection, even if the program in the container no longer listens. */
-import type { CheckInfo } from '@starling/contract';
+import type { CheckInfo } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';

@@ -1,5 +1,5 @@
 /** Keeps the results of each check for about two hours, for the charts of the web UI. The results are not stored. */
-import type { CheckResult } from '@starling/contract';
+import type { CheckResult } from '@starling/monitor/api';
 import type { CheckVerdict } from './verdicts.ts';
 
 const maxResults = 360;

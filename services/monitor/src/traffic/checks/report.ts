@@ -1,6 +1,7 @@
 /** Presents the results of service checks to the HTTP API and to Prometheus. */
-import { type CheckInfo, type ChecksResponse, formatCount, printable, type SiteSpan, zoneOf } from '@starling/contract';
+import { formatCount, printable, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
+import type { CheckInfo, ChecksResponse, SiteSpan } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { type SpanName, spanNames, type Totals } from './record.ts';
 import { noteOf } from '../entrances/changed-answers.ts';

@@ -4,8 +4,9 @@
  *
  * A counter that is not named after one site, such as the counter of a backend or of a shared log, also has a timeline under its own name.
  */
-import { groupBy, type SiteSpan } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import { BoundedMap, type Now } from '@starling/gossip';
+import type { SiteSpan } from '@starling/monitor/api';
 import type { PassSeries } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { median } from '../../core/verdicts/attempts.ts';

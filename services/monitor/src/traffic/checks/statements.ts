@@ -1,5 +1,6 @@
 /** Words the findings about checks and entrances, such as `shop is down: HTTP status 502`. */
-import { dayMs, formatTimestamp, happened, inState, listOf, type Statement } from '@starling/contract';
+import { dayMs, formatTimestamp, listOf } from '@starling/contract';
+import { happened, inState, type Statement } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import type { Verdict } from '../../core/verdicts/verdict.ts';

@@ -2,7 +2,7 @@
  * The timeline of one site: when the site was good, partly failing, down or unknown. Evidence arrives late, because a verdict
  * needs several probes and an alarm several steps. So a source may correct the past, and the uptime gets each correction.
  */
-import type { SiteSpan } from '@starling/contract';
+import type { SiteSpan } from '@starling/monitor/api';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
 import { sumOf } from '../../records/request-counts.ts';
 

@@ -1,5 +1,6 @@
 /** Probes a URL once, so that a person sees the result of a check before saving it. */
-import { printable, ProblemError, type RouteHandlers } from '@starling/contract';
+import { printable, ProblemError } from '@starling/contract';
+import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import { readBoolean, setting } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
@@ -29,7 +30,7 @@ type Context = Pick<
 export function trialHandler(
   { settings, clock, network }: Context,
   probe: (check: ServiceCheck) => Promise<ProbeResult>,
-): RouteHandlers['tryCheck'] {
+): MonitorRouteHandlers['tryCheck'] {
   let recentMs: readonly number[] = [];
   return async ({ query, client }) => {
     if (!settings.checksTrials || !settings.checks)

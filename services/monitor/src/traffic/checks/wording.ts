@@ -1,5 +1,6 @@
 /** Describes the results of service checks in words, for findings, the terminal and the web UI. */
-import { describeZone, formatTimestamp, listOf, nounOfMembers, type Tense, zoneOf } from '@starling/contract';
+import { describeZone, formatTimestamp, listOf, nounOfMembers, zoneOf } from '@starling/contract';
+import type { Tense } from '@starling/monitor/api';
 import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { describeSelector } from '../../core/policy/selector.ts';

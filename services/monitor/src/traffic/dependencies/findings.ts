@@ -1,6 +1,7 @@
 /** Words one finding for each port that its regular clients can no longer reach. */
-import { listOf, unableTo } from '@starling/contract';
+import { listOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { unableTo } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { Finder, FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { portFaults, type ServedPort, servedPortsKind } from '../../records/served-ports.ts';

@@ -2,8 +2,8 @@
  * Gives the ports of a machine their possible needs: the local services of that machine (local-services.ts). Such an edge is
  * only assumed, so a local service explains a failed check only if a fault of that service began together with the failure.
  */
-import { decodeOwner, happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { decodeOwner, happened } from '@starling/monitor/api';
 import { type Need, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { localServicesKind } from '../common/local-services-record.ts';

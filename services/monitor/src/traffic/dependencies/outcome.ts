@@ -1,5 +1,6 @@
 /** Decides whether a path between services is known to work again. */
-import { factsOf, type Finding, type NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { isPresent } from '@starling/telemetry/members/find-node';
 import type { FinderView } from '../../records/finder-view.ts';
 import { tagOf } from '../../records/served-ports.ts';

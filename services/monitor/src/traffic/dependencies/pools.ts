@@ -3,8 +3,8 @@
  * colours of a deployment. A wrong pool would call an outage harmless, so two servers that name different programs are
  * never one pool, unless the client was seen to move from the first server to the second.
  */
-import { decodeOwner } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { decodeOwner } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../../records/served-ports.ts';

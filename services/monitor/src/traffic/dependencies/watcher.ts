@@ -1,5 +1,5 @@
 /** Runs the learner for the host, follows the listening ports, and publishes what the scans have found. */
-import { decodeOwner } from '@starling/contract';
+import { decodeOwner } from '@starling/monitor/api';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteRead } from '@starling/telemetry/records/blind-spots';

@@ -2,7 +2,7 @@
  * Turns the outage of an entrance into a warning if its owner may have meant the failure (entrance-past.ts). The warning keeps
  * the id of the outage, so that a maintenance that overruns becomes critical without a "resolved" message in between.
  */
-import { timeless } from '@starling/contract';
+import { timeless } from '@starling/monitor/api';
 import type { FindingDraft } from '../../core/findings/finder.ts';
 import type { AgreedEntrance } from '../../records/entrances/agreed.ts';
 import { describeMissingPage } from '../../records/entrances/missing-page.ts';

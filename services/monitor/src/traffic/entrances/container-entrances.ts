@@ -1,5 +1,5 @@
 /** Follows the containers of the machine, and keeps the entrances of a container for as long as visitors may miss them. */
-import { decodeContainer } from '@starling/contract';
+import { decodeContainer } from '@starling/monitor/api';
 import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.ts';
 import type { Entrance } from '../../records/entrances/record.ts';
 import type { ContainerEngine } from '../../machine/container-engine.ts';

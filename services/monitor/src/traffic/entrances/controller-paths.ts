@@ -7,7 +7,8 @@
  * But a path may have worked only because the controller's pod ran on this machine. So the tests go on while most other
  * probers list the gap. A minority casts no doubt, since one firewalled or lying member could otherwise hide an outage.
  */
-import { gapReasonOf, groupBy, type NodeStatus } from '@starling/contract';
+import { groupBy, type NodeStatus } from '@starling/contract';
+import { gapReasonOf } from '@starling/monitor/api';
 import { blindSpotsKind, noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { watchedSourcesOf } from '../../records/gap-subjects.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';

@@ -1,5 +1,6 @@
 /** What entrances add to the findings and the graph of checks: their declarations, their controllers and their backends. */
-import { factsOf, type Finding, groupBy, listOf, timeless, unableTo } from '@starling/contract';
+import { groupBy, listOf } from '@starling/contract';
+import { factsOf, type Finding, timeless, unableTo } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';

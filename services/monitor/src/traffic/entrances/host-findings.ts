@@ -1,6 +1,7 @@
 /** The findings about the sites of a host that no single check shows: a blocked port, and what was broken from the start. */
-import { groupBy, listOf, type NodeStatus, unableTo } from '@starling/contract';
+import { groupBy, listOf, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { unableTo } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { quietIf } from '../../core/findings/quiet.ts';

@@ -4,7 +4,8 @@
  *
  *     shop is down: no connection within 5s; the site answers at its router, but not at its public address
  */
-import { factsOf, type Finding, hostName } from '@starling/contract';
+import { hostName } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { type FinderView, withClause } from '../../core/findings/finder.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import { isUnreached } from '../../platform/probes/outcomes.ts';

@@ -3,7 +3,8 @@
  * where no name is known.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { decodeOwner, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { decodeOwner } from '@starling/monitor/api';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';

@@ -9,9 +9,9 @@
  * When a peer no longer reports, the node keeps trying the ports that it has reached. The result tells whether the
  * peer's sites have gone too, and whether they have returned without Starling (absent-hosts.ts).
  */
-import type { Finding } from '@starling/contract';
 import type { ConnectionId, EngineEvent } from '@starling/gossip';
 import type { NodeId } from '@starling/gossip/format';
+import type { Finding } from '@starling/monitor/api';
 import { canonicalIp, type Task } from '@starling/runtime';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { Needs } from '../../core/feature/needs.ts';

@@ -1,5 +1,6 @@
 /** Turns the routes of a cluster into entrances, and says why a declared site gets none. */
-import { declarerOf, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { declarerOf } from '@starling/monitor/api';
 import { counterTagOf, maxCounterTags } from '../../records/entrances/counter-tags.ts';
 import { type Declaration, type DeclaredSites, wakesBackend } from '../../records/entrances/declaration.ts';
 import { maxClusterEntrances, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.ts';

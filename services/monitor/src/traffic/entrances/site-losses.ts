@@ -3,7 +3,7 @@
  * a readable declaration was removed by its owner. A site that is still declared, or that has vanished at the moment when its
  * server's configuration became unreadable, is lost.
  */
-import { gapReasonOf } from '@starling/contract';
+import { gapReasonOf } from '@starling/monitor/api';
 import { lossDelayMs } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { DeclaredSites } from '../../records/entrances/declaration.ts';

@@ -1,5 +1,6 @@
 /** Says for `/v1/checks` which declared sites are not watched, why, and what would change that. */
-import { type ChecksResponse, gapReasonOf, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { type ChecksResponse, gapReasonOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { unwatchedSites } from '../../records/entrances/unwatched.ts';
 

@@ -1,6 +1,6 @@
 /** Decides which services of this machine are examined and when, and publishes their reports. */
-import { startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { startMsOf } from '@starling/monitor/api';
 import type { Task } from '@starling/runtime';
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';

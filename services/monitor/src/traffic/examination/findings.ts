@@ -1,5 +1,6 @@
 /** Turns the culprits of the examination into findings. The rules of causes then decide what each finding explains. */
-import { factsOf, type Finding, formatCount, groupBy, startMsOf } from '@starling/contract';
+import { formatCount, groupBy } from '@starling/contract';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { blame } from '../../core/causes/blame.ts';
 import { doubts, stoppedSubjectsOf } from '../../core/causes/evidence.ts';
 import type { Graph } from '../../core/causes/graph.ts';

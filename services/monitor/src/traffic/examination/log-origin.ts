@@ -1,5 +1,6 @@
 /** Notes in a finding where its quoted line was read, so that the first command can show that line. */
-import { type ExaminedService, factsOf, type Finding, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { type ExaminedService, factsOf, type Finding } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { reportOf } from './services.ts';

@@ -1,5 +1,5 @@
 /** Makes the part of a service's report that comes from its log. */
-import { decodeOwner } from '@starling/contract';
+import { decodeOwner } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { withoutHarmlessWaits } from './long-requests.ts';

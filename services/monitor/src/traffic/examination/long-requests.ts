@@ -2,7 +2,8 @@
  * A router that passes on long polls waits for its backend, just as a router before a hung backend does. Its counts tell the
  * two apart: long polls end with good answers, and leave the fast answers as they were (requests/counter-judge.ts).
  */
-import { factsOf, type Finding, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { type CountedRequests, requestCountsKind } from '../../records/request-counts.ts';
 

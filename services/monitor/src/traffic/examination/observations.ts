@@ -1,5 +1,6 @@
 /** Turns the reports of the examination into leads, the deepest service first. core/causes/leads.ts ranks the leads. */
-import { factsOf, type Finding, groupBy, type Lead, printable, startMsOf } from '@starling/contract';
+import { groupBy, printable } from '@starling/contract';
+import { factsOf, type Finding, type Lead, startMsOf } from '@starling/monitor/api';
 import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.ts';
 import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads.ts';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';

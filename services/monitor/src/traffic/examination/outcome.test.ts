@@ -1,4 +1,5 @@
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
 import { verdictsIn } from '../../core/incidents/outcome.ts';

@@ -1,5 +1,5 @@
 /** Decides what has become of a finding about a service that kept a client waiting. */
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import { nodeById } from '../../platform/node-by-id.ts';
 import type { KindEnds, Verdict } from '../../core/incidents/problem.ts';
 import type { FinderView } from '../../records/finder-view.ts';

@@ -2,7 +2,8 @@
  * Examines the workloads of a Kubernetes machine by their logs, because the sockets of a pod show no waits. A dead workload
  * gets its last error, and a running workload with new errors is suspected if nothing below it has new errors too.
  */
-import { type Finding, formatCount, printable, startMsOf } from '@starling/contract';
+import { formatCount, printable } from '@starling/contract';
+import { type Finding, startMsOf } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';

@@ -1,5 +1,6 @@
 /** Looks up the unit behind a subject of the graph, the servers that the unit uses, and the report about the unit. */
-import { type Finding, formatSpan, listOf } from '@starling/contract';
+import { formatSpan, listOf } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';

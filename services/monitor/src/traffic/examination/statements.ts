@@ -1,5 +1,6 @@
 /** Words the culprits of the examination, such as `postgresql on db-1 keeps its clients waiting (up to 33 s)`. */
-import { formatCount, formatSpan, inState, isServiceName, type Statement, timeless } from '@starling/contract';
+import { formatCount, formatSpan } from '@starling/contract';
+import { inState, isServiceName, type Statement, timeless } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';

@@ -1,5 +1,6 @@
 /** Adds to the leading finding of an incident what each service below its symptom has reported. */
-import { type ExaminedService, type Finding, formatCount, listOf, printable } from '@starling/contract';
+import { formatCount, listOf, printable } from '@starling/contract';
+import type { ExaminedService, Finding } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';

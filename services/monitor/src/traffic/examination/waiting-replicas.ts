@@ -1,5 +1,6 @@
 /** Words the replicas that keep their clients waiting together as one lead, so that no single replica seems to be at fault. */
-import { groupBy, type Lead, listOf, printable } from '@starling/contract';
+import { groupBy, listOf, printable } from '@starling/contract';
+import type { Lead } from '@starling/monitor/api';
 import type { Graph } from '../../core/causes/graph.ts';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.ts';
 import type { FinderView } from '../../core/findings/finder.ts';

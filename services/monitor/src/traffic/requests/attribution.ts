@@ -1,5 +1,6 @@
 /** Decides which sites a counter of a router stands for, and under which name people hear of its requests. */
-import { declarerOf, groupBy, hostName, listOf } from '@starling/contract';
+import { groupBy, hostName, listOf } from '@starling/contract';
+import { declarerOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import { withoutAddresses } from '../../platform/foreign-text.ts';

@@ -1,5 +1,5 @@
 /** What the readers of metrics and of logs hand to the rule. */
-import type { GapReasonName } from '@starling/contract';
+import type { GapReasonName } from '@starling/monitor/api';
 
 export { stepMs } from '../../records/request-counts.ts';
 

@@ -2,7 +2,8 @@
  * Turns the alarms and the rises (rejection-watch.ts) of all routers into findings. The replicas of a router give one finding
  * for a site. A rise sends no message until the feature `changes` has found a fresh change on the site's path.
  */
-import { formatCount, formatMs, formatRoundSpan, groupBy, inState, timeless } from '@starling/contract';
+import { formatCount, formatMs, formatRoundSpan, groupBy } from '@starling/contract';
+import { inState, timeless } from '@starling/monitor/api';
 import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { quietIf } from '../../core/findings/quiet.ts';

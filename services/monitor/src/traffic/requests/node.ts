@@ -14,7 +14,7 @@
  *
  * Only counts and declared names leave the machine, because paths hold secrets, and strangers choose paths and host names.
  */
-import { factsOf } from '@starling/contract';
+import { factsOf } from '@starling/monitor/api';
 import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import { hostScope } from '../../records/entrances/record.ts';

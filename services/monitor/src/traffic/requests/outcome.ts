@@ -1,5 +1,6 @@
 /** Decides what has become of a finding about the real requests of a site. Only good counts resolve such a finding. */
-import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import type { FinderView } from '../../records/finder-view.ts';
 import { type CountedRequests, placedCounters } from '../../records/request-counts.ts';
 import type { WithdrawalReason } from '../../core/rules/withdrawals.ts';

@@ -1,5 +1,5 @@
 /** Lets real requests outrank a probe: while visitors get good answers as before, a refused probe pages nobody. */
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { withQuietIf } from '../../core/findings/quiet.ts';
 import { isFailure } from '../../platform/probes/outcomes.ts';

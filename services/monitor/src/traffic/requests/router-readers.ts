@@ -4,7 +4,8 @@
  * the edited configuration works too.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { gapReasonOf, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { gapReasonOf } from '@starling/monitor/api';
 import { withDeadline } from '@starling/runtime';
 import { noteBlindSpot, notePartialRead, noteRead } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature/feature.ts';

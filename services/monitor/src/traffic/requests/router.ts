@@ -1,4 +1,4 @@
-import type { GapReasonName } from '@starling/contract';
+import type { GapReasonName } from '@starling/monitor/api';
 import type { SourcePlan } from './sources.ts';
 
 /** A running router of this machine. */

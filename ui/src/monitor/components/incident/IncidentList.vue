@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Answers "what happened last night?", for any span of time: a count, and one list with the newest entry first. */
 import { computed, ref, watch } from 'vue';
-import { describeSummarySpan, printable, summarySentenceOf } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeSummarySpan, summarySentenceOf } from '@starling/monitor/api';
 import { formatCount } from '../../../domain/format.ts';
 import { hasWords } from '../../domain/incident-text.ts';
 import { usePage } from '../../../stores/page.ts';

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
-import { muteNameOf } from '@starling/contract';
+import { muteNameOf } from '@starling/monitor/api';
 import { outcomeLabels } from '@starling/monitor/past/reports/markdown';
 import { ruleSeriesOf } from '@starling/monitor/past/common/selected-series';
 import { formatCount, formatDateTime } from '../../../domain/format.ts';

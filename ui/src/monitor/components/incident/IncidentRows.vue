@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** A list of incidents, each with its cause, its victims and its time. */
-import { joinIncident, printable, type WholeIncident } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { joinIncident, type WholeIncident } from '@starling/monitor/api';
 import { formatSince } from '../../../domain/format.ts';
 import { describeDuration } from '../../domain/incident-text.ts';
 import { useNetwork } from '../../../stores/network.ts';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The series that the node has selected for an incident. The incident is a band. */
-import type { SelectedSeries } from '@starling/contract';
+import type { SelectedSeries } from '@starling/monitor/api';
 import type { PlotTick } from '../../../domain/chart-content.ts';
 import { chartWindowOf } from '../../domain/incident-text.ts';
 import type { DatedIncident } from '../../domain/logged-incidents.ts';

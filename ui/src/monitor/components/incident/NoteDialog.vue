@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Asks for a name and a text, and then adds the note to the report of an incident. */
-import { maxNoteBytes } from '@starling/contract';
+import { maxNoteBytes } from '@starling/monitor/api';
 import { useSessionStorage } from '@vueuse/core';
 import { addIncidentNote } from '../../../api/rest.ts';
 import { usePage } from '../../../stores/page.ts';

@@ -2,7 +2,7 @@
 /** One time axis with the chain from the harm to the cause, the other affected services, the changes and the people. */
 import { computed, type CSSProperties, ref, useTemplateRef } from 'vue';
 import { useElementSize } from '@vueuse/core';
-import type { IncidentReport, ReportRow } from '@starling/contract';
+import type { IncidentReport, ReportRow } from '@starling/monitor/api';
 import { formatCount } from '../../../domain/format.ts';
 import { axisPeriodOf, clockOf, fitsText, placeLabels, shareOf, ticksOf } from '../../domain/report-axis.ts';
 import ServiceLink from '../service/ServiceLink.vue';

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The charts that an incident has kept, with the incident as a band. Their legends show the peak of the incident. */
 import { computed, ref } from 'vue';
-import type { IncidentReport, ReportChart } from '@starling/contract';
+import type { IncidentReport, ReportChart } from '@starling/monitor/api';
 import type { PlotContent, PlotTick } from '../../../domain/chart-content.ts';
 import { formatSince } from '../../../domain/format.ts';
 import { peakMsOf, plotOf } from '../../domain/report-charts.ts';

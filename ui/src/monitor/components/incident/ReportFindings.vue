@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The texts of a report: the evidence with its gaps, what to do, and the notes. */
 import { computed } from 'vue';
-import { groupBy, type IncidentReport, type IncidentRow } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import type { IncidentReport, IncidentRow } from '@starling/monitor/api';
 import { withdrawIncidentNote } from '../../../api/rest.ts';
 import { formatDateTime } from '../../../domain/format.ts';
 import { useAction } from '../../../stores/action.ts';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Rows of an incident, as its messages have them. */
-import type { IncidentRow } from '@starling/contract';
+import type { IncidentRow } from '@starling/monitor/api';
 
 defineProps<{ rows: readonly IncidentRow[] }>();
 </script>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The entries of a summary in one list: incidents, changes, machines that came or went, and times without data. */
-import { describeMessageOf, formatLocalPeriod, printable, type SummaryEntry, titleOfEntry } from '@starling/contract';
+import { formatLocalPeriod, printable } from '@starling/contract';
+import { describeMessageOf, type SummaryEntry, titleOfEntry } from '@starling/monitor/api';
 import SeverityIcon from '../../../components/SeverityIcon.vue';
 import IncidentLink from './IncidentLink.vue';
 

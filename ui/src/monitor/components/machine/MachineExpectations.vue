@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The ports, mounts, routes, resolvers and links that a machine is expected to have, each with a button to retire it. */
 import { computed, reactive, watch } from 'vue';
-import { type ExpectationInfo, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { ExpectationInfo } from '@starling/monitor/api';
 import { fetchExpectations, requestRetirement } from '../../api/expectations.ts';
 import { isNotFound } from '../../../api/rest.ts';
 import { plainOwnerOf } from '../../domain/plain-words.ts';

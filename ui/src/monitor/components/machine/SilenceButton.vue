@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Shows the silences of a machine or a service, ends them, and adds a silence. */
-import { type Finding, groupBy, maxSilenceTextBytes, type NodeSummary, printable } from '@starling/contract';
+import { groupBy, type NodeSummary, printable } from '@starling/contract';
+import { type Finding, maxSilenceTextBytes } from '@starling/monitor/api';
 import { computed, nextTick, ref, useTemplateRef } from 'vue';
 import { formatDateTime } from '../../../domain/format.ts';
 import { selectsMachine } from '../../domain/machine-silences.ts';

@@ -4,7 +4,8 @@
  * mounts this form again for each question and each range.
  */
 import { computed, onMounted, onUnmounted, reactive, ref, shallowRef, useTemplateRef, watch, watchEffect } from 'vue';
-import { formatRoundSpan, printable, type RuleSetting, type SeriesResponse } from '@starling/contract';
+import { formatRoundSpan, printable, type SeriesResponse } from '@starling/contract';
+import type { RuleSetting } from '@starling/monitor/api';
 import { request, urlOf } from '../../../api/rest.ts';
 import {
   type AlertPreview,

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The button that stops the messages about an incident for good. */
 import { defineAsyncComponent, ref } from 'vue';
-import { type Finding, muteNameOf } from '@starling/contract';
+import { type Finding, muteNameOf } from '@starling/monitor/api';
 
 const MuteDialog = defineAsyncComponent(() => import('./MuteDialog.vue'));
 

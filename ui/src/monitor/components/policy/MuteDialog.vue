@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Asks how far the mute of an incident shall reach, and why. */
 import { computed, reactive, ref } from 'vue';
+import { printable } from '@starling/contract';
 import {
   describeFinding,
   describeMute,
@@ -8,9 +9,8 @@ import {
   maxMuteReasonLength,
   type MuteScope,
   nameMute,
-  printable,
   proposeMute,
-} from '@starling/contract';
+} from '@starling/monitor/api';
 import { useNetwork } from '../../../stores/network.ts';
 import { usePolicyEditing } from '../../stores/policy.ts';
 import LimitedText from '../LimitedText.vue';

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Lists the mutes of the policy, each with a button that removes it. Shows nothing without a mute. */
 import { ref } from 'vue';
-import { describeMute, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { describeMute } from '@starling/monitor/api';
 import { usePolicyEditing } from '../../stores/policy.ts';
 import UnmuteDialog from './UnmuteDialog.vue';
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Shows one change of the policy. It makes the change if the gateway can, and otherwise says how a person makes it. */
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue';
-import { describeReferences, isAddition, linesOfEdit, type PolicyEdit } from '@starling/contract';
+import { describeReferences, isAddition, linesOfEdit, type PolicyEdit } from '@starling/monitor/api';
 import { useClipboard } from '@vueuse/core';
 import { useAction } from '../../../stores/action.ts';
 import { telemetryOnlyText } from '../../../stores/network.ts';

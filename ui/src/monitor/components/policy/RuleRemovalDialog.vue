@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Removes a rule, or gives a default rule its defaults back. The dialog shows the rule as it is now. */
 import { computed } from 'vue';
-import { printable, type RuleSetting } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { RuleSetting } from '@starling/monitor/api';
 import { describeThresholds } from '../../domain/rule-form.ts';
 import type { PolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from './PolicyEditDialog.vue';

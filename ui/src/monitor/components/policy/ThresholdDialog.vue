@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** Asks for the new thresholds of one rule, and sends only the changed thresholds. */
 import { computed } from 'vue';
-import { printable, type RuleSetting } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { RuleSetting } from '@starling/monitor/api';
 import { describeImpossible, directionOf, scaleOf, thresholdOf, typedOf } from '../../domain/rule-form.ts';
 import { useEditedValue } from '../../stores/edited-value.ts';
 import type { PolicyEditing } from '../../stores/policy.ts';

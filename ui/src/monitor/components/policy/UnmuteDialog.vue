@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Removes a mute from the policy. */
 import { computed } from 'vue';
-import { describeMute } from '@starling/contract';
+import { describeMute } from '@starling/monitor/api';
 import { usePolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from './PolicyEditDialog.vue';
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** One check: its state, its availability, and a strip of the last day for each place that probes it. */
 import { computed } from 'vue';
-import { type CheckInfo, type ChecksResponse, durationText } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, durationText } from '@starling/monitor/api';
 import { availabilityText, certificateText, isNamedAfterContainer } from '../../domain/check-rows.ts';
 import { formatSince, formatSpan } from '../../../domain/format.ts';
 import { usePage } from '../../../stores/page.ts';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The state of a check as a symbol. A check whose result is not up to date never looks well. */
-import type { CheckInfo } from '@starling/contract';
+import type { CheckInfo } from '@starling/monitor/api';
 import SeverityIcon from '../../../components/SeverityIcon.vue';
 
 defineProps<{ check: CheckInfo; isStale: boolean }>();

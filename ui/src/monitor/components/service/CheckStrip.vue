@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The last day of a check, as one bar for each slot. */
 import { computed } from 'vue';
-import type { ChecksResponse } from '@starling/contract';
+import type { ChecksResponse } from '@starling/monitor/api';
 import { describeStrip } from '../../domain/check-rows.ts';
 import ResultStrip from './ResultStrip.vue';
 

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** What needs what. A box is a service, and a frame is its machine. An incident marks its cause and the way to its victims. */
 import { computed, useTemplateRef } from 'vue';
-import { groupBy, withoutDetails } from '@starling/contract';
+import { groupBy } from '@starling/contract';
+import { withoutDetails } from '@starling/monitor/api';
 import { useElementSize } from '@vueuse/core';
 import { isNarrow, layoutPicture } from '../../domain/dependency-layout.ts';
 import { type Box, type DependencyMap, partOfMap } from '../../domain/dependency-map.ts';

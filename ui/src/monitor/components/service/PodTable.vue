@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The pods of one workload: where each runs, how it last ended, and what it uses of its limits. */
 import { computed } from 'vue';
-import { type PodsResponse, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import type { PodsResponse } from '@starling/monitor/api';
 import { formatCount, formatQuantity, formatSince } from '../../../domain/format.ts';
 import { useNetwork } from '../../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';

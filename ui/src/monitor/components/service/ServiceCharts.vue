@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The past of one service, with its own changes and incidents: what its visitors got, and what it used. */
 import { computed, ref } from 'vue';
-import { filterOf, printable, type ServicePast } from '@starling/contract';
+import { filterOf, printable } from '@starling/contract';
+import type { ServicePast } from '@starling/monitor/api';
 import { ticksOf } from '../../domain/chart-changes.ts';
 import type { PlotBand } from '../../../domain/chart-content.ts';
 import { firstGroupingOf, isBuiltIn, questionOf } from '../../../domain/series-question.ts';

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The present state of one service, with what it runs and what it uses. A fact that is unknown has no tile. */
 import { computed } from 'vue';
-import { decodeUnit, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { decodeUnit } from '@starling/monitor/api';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
 import { formatCount } from '../../../domain/format.ts';
 import { cpuText, memoryText, type ServiceRow } from '../../domain/service-rows.ts';

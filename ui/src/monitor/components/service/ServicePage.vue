@@ -1,15 +1,8 @@
 <script setup lang="ts">
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
-import {
-  allWorkloadsOf,
-  decodeUnit,
-  type Finding,
-  isCheckOf,
-  muteNameOf,
-  printable,
-  titleOf,
-} from '@starling/contract';
+import { printable } from '@starling/contract';
+import { allWorkloadsOf, decodeUnit, type Finding, isCheckOf, muteNameOf, titleOf } from '@starling/monitor/api';
 import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
 import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 import { nameOf, selectorOfNode } from '../../../domain/network-view.ts';

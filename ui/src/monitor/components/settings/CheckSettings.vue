@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The typed checks, each with a button that removes it, and the form that tries and adds a check. */
 import { computed, ref, useTemplateRef, watch } from 'vue';
-import { durationText, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { durationText } from '@starling/monitor/api';
 import { tryCheck } from '../../../api/rest.ts';
 import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.ts';
 import { useAction } from '../../../stores/action.ts';

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The rules of the policy and the default thresholds, each with the buttons that change it. */
 import { computed, reactive, ref, shallowRef, watch } from 'vue';
-import { printable, type RuleSetting, type SeriesListResponse } from '@starling/contract';
+import { printable, type SeriesListResponse } from '@starling/contract';
+import type { RuleSetting } from '@starling/monitor/api';
 import { request, urlOf } from '../../../api/rest.ts';
 import { describeThresholds, unitOfRule } from '../../domain/rule-form.ts';
 import { usePage } from '../../../stores/page.ts';

@@ -4,7 +4,8 @@
  * shows the command or the values for this kind of installation.
  */
 import { computed, ref, useTemplateRef, watch } from 'vue';
-import { compareNames, printable, stepsFor } from '@starling/contract';
+import { compareNames, printable } from '@starling/contract';
+import { monitorStepsFor } from '@starling/monitor/api';
 import { formatCount, formatDateTime } from '../../../domain/format.ts';
 import { nameOf } from '../../../domain/network-view.ts';
 import { isDown } from '../../../domain/node-state.ts';
@@ -96,10 +97,10 @@ watch([() => page.action, addMachineHeading], () => page.action === 'add-machine
         <template v-if="receivers !== null && installation !== null">
           <ReceiverLines :summary="receivers" />
           <TestMessage v-if="receivers.senders.length > 0" :senders="receivers.senders">
-            <CommandSteps :steps="stepsFor('testReceivers', installation, { ...receivers, release })" />
+            <CommandSteps :steps="monitorStepsFor('testReceivers', installation, { ...receivers, release })" />
           </TestMessage>
           <h3>{{ receivers.senders.length > 0 ? 'Change the receivers' : 'Set a receiver' }}</h3>
-          <CommandSteps :steps="stepsFor('changeReceivers', installation, place)" />
+          <CommandSteps :steps="monitorStepsFor('changeReceivers', installation, place)" />
           <p class="secondary">
             An address is a secret, so it never passes through this page. Mail, Slack, Teams, Telegram, PagerDuty and
             webhooks work too.
@@ -129,7 +130,7 @@ watch([() => page.action, addMachineHeading], () => page.action === 'add-machine
             Its name
             <input v-model.trim="newName" class="field" placeholder="web-2" autocapitalize="off" />
           </label>
-          <CommandSteps :steps="stepsFor('addMachine', installation, { name: newName })" />
+          <CommandSteps :steps="monitorStepsFor('addMachine', installation, { name: newName })" />
         </template>
       </section>
     </div>

@@ -1,5 +1,5 @@
 /** Sends alerts to Alertmanager's API v2. Labels identify an alert there, so all nodes must set the same labels. */
-import { describeFinding, incidentLabelOf, linesOfRow } from '@starling/contract';
+import { describeFinding, incidentLabelOf, linesOfRow } from '@starling/monitor/api';
 import { alertNameOf } from '../alert-name.ts';
 import { linkOf, type MessageContext, type MessageItem, rowsOf, sentenceOf } from '../message.ts';
 import { present } from '../presentation.ts';

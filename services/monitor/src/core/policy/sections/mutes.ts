@@ -1,5 +1,5 @@
 /** The section `mutes` of the policy: silences without an end, each for some kinds of findings. */
-import { maxMuteReasonLength, type Mute } from '@starling/contract';
+import { maxMuteReasonLength, type Mute } from '@starling/monitor/api';
 import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf, textsOf } from '../document.ts';
 import { rejectOwnerFields } from '../owner-selector.ts';
 import { on, oneOrList, scalar, text } from '../schema-parts.ts';

@@ -1,5 +1,5 @@
 /** The section `routes` of the policy, which says which incidents a receiver gets. Other receivers get all incidents. */
-import type { Finding } from '@starling/contract';
+import type { Finding } from '@starling/monitor/api';
 import { formatDuration, readDuration } from '@starling/runtime';
 import type { FaultClass } from '../../findings/finding-kind.ts';
 import { maxReceivers, receiverNamePattern } from '../../../records/notification-records.ts';
