@@ -34,7 +34,8 @@ export async function requestMember(
 }
 
 function connectorOf(connection: MemberTls | TLSSocket): NonNullable<Agent.Options['connect']> {
-  if (connection instanceof TLSSocket) return (_, callback) => callback(null, connection);
+  // undici never sends the request if a connector calls back before it has returned.
+  if (connection instanceof TLSSocket) return (_, callback) => queueMicrotask(() => callback(null, connection));
   // Certificates name no hosts. Only a member of the network has a certificate under these roots.
   return { ...connection, checkServerIdentity: () => undefined };
 }
