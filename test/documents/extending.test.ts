@@ -1,7 +1,8 @@
 /** The examples in docs/develop/extending.md fit the code. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative as relativeTo } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { root, textOf } from './pages.ts';
 
@@ -25,7 +26,9 @@ it.each([
   const examples = new Map(codeBlocks(part, 'ts').map((code) => [join(folder, /\S+\.ts/.exec(code)?.[0] ?? ''), code]));
   const imported = [...examples].flatMap(([path, code]) =>
     Array.from(code.matchAll(/from '(?:(\..+)\.ts|@starling\/(\w+)\/(.+))'/g), ([, relative, service, file]) =>
-      relative === undefined ? `services/${service}/src/${file}.ts` : join(dirname(path), `${relative}.ts`),
+      relative === undefined
+        ? relativeTo(root, fileURLToPath(import.meta.resolve(`@starling/${service}/${file}`)))
+        : join(dirname(path), `${relative}.ts`),
     ),
   );
   expect(imported.length).toBeGreaterThan(2);

@@ -1,7 +1,7 @@
 /** Generates docs/reference/record-kinds.md and record-layouts.md from the list of kinds. */
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { isVolatileKind } from '@starling/gossip/format';
-import type { Layout } from '@starling/telemetry/records/record-kind';
+import type { Layout } from '../../services/telemetry/src/records/record-kind.ts';
 import { code, page, table } from './markdown.ts';
 
 const kinds = [...recordKinds].sort((a, b) => a.number - b.number);

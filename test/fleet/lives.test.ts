@@ -1,5 +1,5 @@
 /** The life of a network: lost seeds, restored snapshots and wrong clocks. test/hosts/lives stages it with real nodes. */
-import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/telemetry/members/seeds/record';
+import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/telemetry/kinds';
 import { signEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { cluster } from '../protocol/simulator/src/toy-crypto.ts';

@@ -1,6 +1,6 @@
 /** Only a decision takes a machine off the roster, every node keeps that decision, and the end of an alert names it. */
 import { expect } from 'vitest';
-import { encodeRevocations, revocationsKind } from '@starling/telemetry/members/revocations/record';
+import { encodeRevocations, revocationsKind } from '@starling/telemetry/kinds';
 import { signEntry } from '@starling/gossip/format';
 import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
 import type { Fleet } from './rig/fleet.ts';

@@ -1,6 +1,5 @@
 /** A node with telemetry only and a program that embeds the network, among full nodes. */
-import { incrementKind } from '@starling/telemetry/history/increment';
-import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/telemetry/members/seeds/record';
+import { incrementKind, seedListCodec, seedsEntryKey, seedsKind } from '@starling/telemetry/kinds';
 import { signEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { encodeRevocations, revocationsKind } from '../../services/telemetry/src/members/revocations/record.ts';

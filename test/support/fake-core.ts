@@ -13,8 +13,10 @@ import {
   encodeTrust,
   kinds,
 } from '@starling/gossip';
-import { type Condition, conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
-import { encodeRecap, recapKind, type Recap } from '@starling/telemetry/history/format/recap';
+import { type Condition, conditionsKind } from '@starling/telemetry/records';
+import { encodeConditions } from '../../services/telemetry/src/records/conditions.ts';
+import { encodeRecap } from '../../services/telemetry/src/history/format/recap.ts';
+import { recapKind, type Recap } from '@starling/telemetry/kinds';
 
 export interface MergedRecords {
   readonly origin: NodeId;

@@ -1,7 +1,7 @@
 /** What `apply` and `revoke` share: both spread an entry that the operator key has signed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ReplicatedEntry, signingInputOfEntry } from '@starling/gossip/format';
-import type { revocationsKind } from '@starling/telemetry/members/revocations/record';
+import type { revocationsKind } from '@starling/telemetry/kinds';
 import { isEntrySignature } from '@starling/network/replicated';
 import type { NetworkSettings } from './hosts/invitation.ts';
 

@@ -1,5 +1,5 @@
-import { settingsOfList } from '@starling/telemetry/feature/feature-list';
-import { featuresWithPast } from '@starling/telemetry/past-features';
+import { settingsOfList } from '@starling/telemetry/feature';
+import { featuresWithPast } from '@starling/telemetry/past';
 import { expect, it } from 'vitest';
 import { kindNumbers, settingNames } from './manifest.ts';
 import { featureSettings } from './node/monitor.ts';

@@ -1,7 +1,7 @@
 /** Joins this node's incident log with the incidents in the signed histories of the nodes. */
 import { groupByEach, type TimelineEvent } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { EventSelection, NetworkReader, WasDown } from '@starling/telemetry/view/network-reader';
+import type { EventSelection, NetworkReader, WasDown } from '@starling/telemetry/view';
 import { eventsOfIncident, startTypeOf } from './core/incidents/events.ts';
 import type { LoggedIncident } from './core/incidents/incident.ts';
 import { withdrawalsKind } from './core/rules/withdrawals.ts';

@@ -1,5 +1,5 @@
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import type { RecordKind } from '@starling/telemetry/records';
+import { telemetryKinds } from '@starling/telemetry/kinds';
 import * as monitorKinds from './record-kinds.ts';
 
 /** Every kind of record that a full node publishes and reads, sorted by name. */

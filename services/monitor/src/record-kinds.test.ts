@@ -3,12 +3,11 @@ import { submissionLimits } from '@starling/gossip';
 import { kinds } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { rulesKind } from './core/rules/rules-record.ts';
-import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
+import { type Condition, conditionsKind, encodeWithin } from '@starling/telemetry/records';
 import { notificationsKind } from './records/notification-records.ts';
-import { recapKind } from '@starling/telemetry/history/format/recap';
+import { recapKind } from '@starling/telemetry/kinds';
 import { recordKinds } from './record-kind-list.ts';
 import { entrancesKind } from './records/entrances/record.ts';
-import { encodeWithin } from '@starling/telemetry/records/shrinking';
 
 const extendedKinds = [
   'blind-spots',

@@ -1,7 +1,6 @@
 import { submissionLimits } from '@starling/gossip';
 import { limits } from '@starling/gossip/format';
-import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { blindSpotsKind, type RecordKind } from '@starling/telemetry/records';
 import { describe, expect, it } from 'vitest';
 import { listKind, Node } from '../../telemetry/src/records/publishing-node.fixture.ts';
 import { hasReservedPlace } from '../../telemetry/src/records/record-publisher.ts';

@@ -5,7 +5,7 @@ import { isAbsence } from './core/findings/finding-kinds.ts';
 import { ruleOf } from './core/rules/overflow.ts';
 import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.ts';
 import { completeFinding, type FindingDraft } from './core/findings/finder.ts';
-import type { Incident } from '@starling/telemetry/history/format/recap';
+import type { Incident } from '@starling/telemetry/kinds';
 import {
   defaultShutdownGraceMs,
   shutdownText,

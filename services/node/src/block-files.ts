@@ -2,7 +2,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, statfs, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { BlockFile, BlockStorage, BlockWrite } from '@starling/telemetry/feature/block-storage';
+import type { BlockFile, BlockStorage, BlockWrite } from '@starling/telemetry/feature';
 
 /** Without O_NONBLOCK, a FIFO in the place of a file would block forever. */
 const safely = constants.O_NONBLOCK | constants.O_NOFOLLOW;

@@ -13,14 +13,10 @@
  * the API, whose clients could delay the farewell.
  */
 import { readFileSync } from 'node:fs';
-import { openFiles } from '@starling/telemetry/machine/files';
-import { openSystemHost } from '@starling/telemetry/machine/system-host';
-import { withOwnAddress } from '@starling/telemetry/machine/own-address';
+import { openFiles, openSystemHost, withOwnAddress } from '@starling/telemetry/machine';
 import { formatHostPort, type Workload } from '@starling/runtime';
 import { createRandom, openIdentity, readSeeds, StateFile, systemClock, systemScheduler } from '@starling/network';
-import type { NodeMode, RunningMode } from '@starling/telemetry/feature/plug-in';
-import { RunningFeatures } from '@starling/telemetry/feature/running-features';
-import { Checkpoints } from '@starling/telemetry/saving/checkpoints';
+import { Checkpoints, type NodeMode, RunningFeatures, type RunningMode } from '@starling/telemetry/feature';
 import { blockFilesIn } from './block-files.ts';
 import { loadFullNode } from './modes.ts';
 import type { Settings } from './own-settings.ts';

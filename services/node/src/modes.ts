@@ -1,14 +1,18 @@
 /** What a node runs between its view and its API: a plug-in, the whole of telemetry, or telemetry without the past. */
-import { type FeatureList, settingsOfList } from '@starling/telemetry/feature/feature-list';
-import type { LoadedPlugIn, NodeMode } from '@starling/telemetry/feature/plug-in';
-import { featureResources } from '@starling/telemetry/feature/running-features';
-import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import {
+  type FeatureList,
+  featureResources,
+  type LoadedPlugIn,
+  type NodeMode,
+  settingsOfList,
+} from '@starling/telemetry/feature';
+import { telemetryKinds } from '@starling/telemetry/kinds';
 import { plugIn } from './plug-ins.ts';
 
 /** Loads what a node runs unless `STARLING_TELEMETRY_ONLY` is true. */
 export async function loadFullNode(): Promise<LoadedPlugIn> {
   if (plugIn !== undefined) return plugIn.load();
-  const { featuresWithPast } = await import('@starling/telemetry/past-features');
+  const { featuresWithPast } = await import('@starling/telemetry/past');
   return { featureSettings: settingsOfList(featuresWithPast), openMode: async () => telemetryMode(featuresWithPast) };
 }
 

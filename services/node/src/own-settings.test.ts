@@ -1,5 +1,4 @@
-import { settingsOfList } from '@starling/telemetry/feature/feature-list';
-import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
+import { settingsOfList, telemetryFeatures } from '@starling/telemetry/feature';
 import { describe, expect, it } from 'vitest';
 import {
   asksForTelemetryOnly,

@@ -2,10 +2,8 @@
  * The settings of the node itself, and the reading of all settings from the environment and from flags. All errors are
  * reported together. A value that no operator would change is a constant in a limits file instead.
  */
-import { readCollectorNames } from '@starling/telemetry/measuring/telemetry';
-import type { SettingTable } from '@starling/telemetry/feature/feature';
-import type { UserMetricSources } from '@starling/telemetry/measuring/user-metrics';
-import { withoutQuery } from '@starling/telemetry/measuring/user-sources';
+import { readCollectorNames, type UserMetricSources, withoutQuery } from '@starling/telemetry/machine';
+import type { SettingTable } from '@starling/telemetry/feature';
 import { modeLabel, type Result } from '@starling/gossip';
 import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings, StartError } from '@starling/network';
 import { hostName, isLoopbackName } from '@starling/contract';

@@ -1,6 +1,6 @@
 /** The only file of the node that names a plug-in. Without the lines that name it, the node runs the whole of telemetry. */
 import * as monitorManifest from '@starling/monitor/manifest';
-import type { PlugIn } from '@starling/telemetry/feature/plug-in';
+import type { PlugIn } from '@starling/telemetry/feature';
 
 const loadMonitor: PlugIn['load'] = () => import('@starling/monitor/node');
 const loadMonitorApi: PlugIn['loadApi'] = () => import('@starling/monitor/api');

@@ -9,11 +9,8 @@
  * tab, and both pods still reject a copy of the cookie after they were replaced.
  */
 import { ProblemError, rejectRequest, type SignOutsResponse } from '@starling/contract';
-import type { Feature, NoSettings } from '@starling/telemetry/feature/feature';
-import type { Needs } from '@starling/telemetry/feature/needs';
-import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';
-import { replicate } from '@starling/telemetry/replicated/node';
-import { signOutsKind } from '@starling/telemetry/records/sign-outs';
+import { type Feature, majorityClockOf, type Needs, type NoSettings, replicate } from '@starling/telemetry/feature';
+import { signOutsKind } from '@starling/telemetry/kinds';
 
 export const signOutsFeature: Feature<NoSettings, Needs<'noteLapse'>> = {
   async start(context) {

@@ -4,10 +4,15 @@
  */
 import type { Now } from '@starling/gossip';
 import { type SettingDefinition, variableOf } from '@starling/runtime';
-import { settingsOfList } from '@starling/telemetry/feature/feature-list';
-import type { NodeMode, PlugIn, PlugInHandlers } from '@starling/telemetry/feature/plug-in';
-import { pastSettingNames, telemetryFeatures } from '@starling/telemetry/telemetry-features';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import {
+  type NodeMode,
+  pastSettingNames,
+  type PlugIn,
+  type PlugInHandlers,
+  settingsOfList,
+  telemetryFeatures,
+} from '@starling/telemetry/feature';
+import type { NetworkReader } from '@starling/telemetry/view';
 import { telemetryMode } from './modes.ts';
 import { type Environment, readSettingsWith, type Settings } from './own-settings.ts';
 import { plugIn } from './plug-ins.ts';

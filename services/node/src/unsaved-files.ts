@@ -2,8 +2,7 @@
  * Watches the writes to all files of the data directory. Repeats a write that has failed, and reports the files whose writes
  * fail or hang as a metric for the rule `state-unsaved`.
  */
-import type { BlockFile, BlockStorage } from '@starling/telemetry/feature/block-storage';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { BlockFile, BlockStorage, Reading } from '@starling/telemetry/feature';
 import type { MetricDefinition } from '@starling/gossip';
 import { type Scheduler, type StoredFile, type StoredFileOptions, withDeadline } from '@starling/runtime';
 

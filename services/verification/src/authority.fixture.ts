@@ -24,9 +24,9 @@ import {
   toHex,
   type BundleRecord,
 } from '@starling/gossip';
-import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
-import { type Increment, incrementKind } from '@starling/telemetry/history/increment';
-import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import { encodeRecap } from '../../telemetry/src/history/format/recap.ts';
+import { incrementKind, type Recap, recapKind, telemetryKinds } from '@starling/telemetry/kinds';
+import type { Increment } from '../../telemetry/src/history/increment.ts';
 import type { RecordCheckInput } from './record-check.ts';
 import { webClusterTagOf } from './signature-check.ts';
 

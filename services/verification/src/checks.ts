@@ -1,6 +1,6 @@
 /** The result of checking a record, as a list that a person can read. */
 import type { MetricDefinition } from '@starling/gossip/format';
-import type { Recap } from '@starling/telemetry/history/format/recap';
+import type { Recap } from '@starling/telemetry/kinds';
 
 export interface Check {
   /** What was checked, in a few words. */

@@ -1,7 +1,8 @@
 import { kinds, type MetricDefinition, encodeDescriptor } from '@starling/gossip/format';
-import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
-import { baseOf, incrementKind, makeIncrement } from '@starling/telemetry/history/increment';
-import { Recorder } from '@starling/telemetry/history/recorder';
+import { encodeRecap } from '../../telemetry/src/history/format/recap.ts';
+import { incrementKind, type Recap, recapKind } from '@starling/telemetry/kinds';
+import { baseOf, makeIncrement } from '../../telemetry/src/history/increment.ts';
+import { Recorder } from '../../telemetry/src/history/recorder.ts';
 import { expect, it } from 'vitest';
 import { type Curve, SignedCurves } from './curve-check.ts';
 import type { SignedBundle } from './signature-check.ts';

@@ -8,8 +8,7 @@
  */
 import { isTimestamp } from '@starling/contract';
 import { isNotable, type MetricDefinition, metricId } from '@starling/gossip/format';
-import { decodeRecap, recapKind, type RecapSeries, recapSteps } from '@starling/telemetry/history/format/recap';
-import { incrementKind } from '@starling/telemetry/history/increment';
+import { decodeRecap, incrementKind, recapKind, type RecapSeries, recapSteps } from '@starling/telemetry/kinds';
 import { payloadOf } from './signature-check.ts';
 import type { FoundHistory } from './signed-history.ts';
 

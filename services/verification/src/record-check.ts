@@ -1,6 +1,6 @@
 /** Checks the record of a node, and compares it with the status that a command has got. */
 import type { NodeStatus } from '@starling/contract';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 import { passed, type Verification, verificationOf } from './checks.ts';
 import { SignatureChecker, type SignatureCheckInput } from './signature-check.ts';
 import { describeHistory, readHistory } from './signed-history.ts';

@@ -1,7 +1,6 @@
 /** Reads the history that a node has signed. */
 import { decodeDescriptor, kinds } from '@starling/gossip/format';
-import { decodeRecap, recapKind, recapSteps } from '@starling/telemetry/history/format/recap';
-import { continueRecap, incrementKind } from '@starling/telemetry/history/increment';
+import { continueRecap, decodeRecap, incrementKind, recapKind, recapSteps } from '@starling/telemetry/kinds';
 import { bundleNumberOf, type SignedHistory } from './checks.ts';
 import { payloadOf, type SignedBundle } from './signature-check.ts';
 

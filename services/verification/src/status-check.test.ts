@@ -1,7 +1,6 @@
 import type { ConditionInfo, NodeStatus } from '@starling/contract';
-import { conditionsKind } from '@starling/telemetry/records/conditions';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import { conditionsKind, type RecordKind } from '@starling/telemetry/records';
+import { telemetryKinds } from '@starling/telemetry/kinds';
 import { type Bundle, encodeDescriptor, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { createCheckInput, makeAuthority } from './authority.fixture.ts';

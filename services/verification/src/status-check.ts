@@ -1,6 +1,6 @@
 /** Compares the labels of a node, and what the listed kinds of records add to it, with the signed records. */
 import type { NodeStatus } from '@starling/contract';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 import { type Bundle, decodeDescriptor, kinds } from '@starling/gossip/format';
 import { bundleNumberOf, type Check, failed, passed, skipped } from './checks.ts';
 

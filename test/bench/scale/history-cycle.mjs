@@ -1,6 +1,6 @@
 /** What a node with a full day of history publishes at rest, taken from the publisher of the feature. */
 import { mainMetrics } from '@starling/contract';
-import { recapKind, recapSteps } from '@starling/telemetry/history/format/recap';
+import { recapKind, recapSteps } from '@starling/telemetry/kinds';
 import { HistoryPublisher } from '../../../services/telemetry/src/history/history-publisher.ts';
 
 const stepMs = 1_000 * recapSteps.hour.seconds;

@@ -1,7 +1,7 @@
 /** Judges the charts, their CSV files, the gossiped history and the links to a fixed period. */
 import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
-import { maxRoundingFactor } from '@starling/telemetry/history/format/packed-values';
-import { minSlowReadingInterval } from '@starling/telemetry/measuring/sampler';
+import { maxRoundingFactor } from '../../../services/telemetry/src/history/format/packed-values.ts';
+import { minSlowReadingInterval } from '../../../services/telemetry/src/measuring/sampler.ts';
 import type { Shown, Transcript } from './play.ts';
 import { gossipIdOf } from './questions.ts';
 import { type MetricName, metrics, type Outage, type Period, type Story, type TrueSeries } from './story.ts';

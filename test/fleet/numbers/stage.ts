@@ -1,7 +1,7 @@
 /** Stages a story on real nodes of the virtual fleet. The nodes run only the features that a number passes on its way. */
 import { groupBy } from '@starling/contract';
 import { nodeFeatures } from '@starling/monitor/node-features';
-import type { ListedFeature } from '@starling/telemetry/feature/feature-list';
+import type { ListedFeature } from '../../../services/telemetry/src/feature/feature-list.ts';
 import { debian } from '../rig/debian.ts';
 import { RecordedEngine } from '../rig/docker.ts';
 import { Fleet } from '../rig/fleet.ts';

@@ -3,7 +3,7 @@
  * knows nothing of its own outages. So each moment has a lowest and a highest allowed value, and a step has their means.
  */
 import { limits } from '@starling/gossip';
-import { slowReadingLeadMs } from '@starling/telemetry/measuring/sampler';
+import { slowReadingLeadMs } from '../../../services/telemetry/src/measuring/sampler.ts';
 import { scrapeIntervalMs } from '../../../services/monitor/src/host/applications/rising-total.ts';
 import { type Outage, type Period, type Story, type TrueSeries } from './story.ts';
 

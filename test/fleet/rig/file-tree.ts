@@ -1,5 +1,6 @@
 /** The files of a made-up machine. A file's content may be a function, which is called at each read. */
-import type { FileStatus, Host } from '@starling/telemetry/machine/host';
+import type { FileStatus } from '@starling/telemetry/machine';
+import type { Host } from '../../../services/telemetry/src/machine/host.ts';
 
 export type Content = string | (() => string);
 

@@ -1,6 +1,6 @@
 /** The system calls through which a node observes its made-up machine. */
-import type { Host, SpaceAnswer } from '@starling/telemetry/machine/host';
-import { NoAnswerError } from '@starling/telemetry/machine/errors';
+import type { Host, SpaceAnswer } from '../../../services/telemetry/src/machine/host.ts';
+import { NoAnswerError } from '@starling/telemetry/machine';
 import { openText } from '../../../services/telemetry/src/machine/memory-host.fixture.ts';
 import { systemError } from './file-tree.ts';
 import type { Machine, Mount } from './machine.ts';

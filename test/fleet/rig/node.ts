@@ -4,7 +4,7 @@
  */
 import { kubernetesClusterLabel } from '@starling/contract';
 import type { MonitorRouteHandlers } from '@starling/monitor/api';
-import { openFiles } from '@starling/telemetry/machine/files';
+import { openFiles } from '@starling/telemetry/machine';
 import { decodeCredential, seededRandom } from '@starling/gossip';
 import type { NodeCertificates } from '@starling/network';
 import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';

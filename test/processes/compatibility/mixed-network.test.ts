@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import type { RevocationsResponse } from '@starling/contract';
 import type { MonitorNodesResponse, MonitorSnapshotMessage } from '@starling/monitor/api';
 import type { ChecksResponse } from '@starling/monitor/api';
-import { revocationsKind } from '@starling/telemetry/members/revocations/record';
+import { revocationsKind } from '@starling/telemetry/kinds';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.ts';
 import { formatProgress, planEntries } from '../../../services/cli/src/hosts/revocation-plan.ts';

@@ -1,7 +1,7 @@
 /** Today's code reads the records of the releases, and the last release reads today's records. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../protocol/vectors/keys.ts';

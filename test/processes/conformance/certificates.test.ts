@@ -1,6 +1,6 @@
 /** Certificates and roots that change while connections are open. */
 import { X509Certificate } from 'node:crypto';
-import { describeRefusal } from '@starling/telemetry/members/refusals';
+import { describeRefusal } from '@starling/telemetry/records';
 import { describe, expect, it } from 'vitest';
 import { createTestAuthority, type TestAuthority } from '../../support/authority.ts';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RevocationsResponse, SelfResponse } from '@starling/contract';
 import type { MonitorNodesResponse } from '@starling/monitor/api';
-import { encodeRevocations, revocationsKind } from '@starling/telemetry/members/revocations/record';
+import { encodeRevocations, revocationsKind } from '@starling/telemetry/kinds';
 import { signEntry } from '@starling/gossip/format';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';

@@ -16,9 +16,10 @@ import {
   signingInputOfBundle,
   toMultiple,
 } from '@starling/gossip';
-import { type Condition, conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
-import { encodeRecap, recapKind, recapSteps } from '@starling/telemetry/history/format/recap';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { type Condition, conditionsKind, type RecordKind } from '@starling/telemetry/records';
+import { encodeConditions } from '../../../services/telemetry/src/records/conditions.ts';
+import { encodeRecap } from '../../../services/telemetry/src/history/format/recap.ts';
+import { recapKind, recapSteps } from '@starling/telemetry/kinds';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';

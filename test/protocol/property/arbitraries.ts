@@ -12,7 +12,7 @@ import {
   appendSignature,
   toHex,
 } from '@starling/gossip';
-import { type Condition, severities } from '@starling/telemetry/records/conditions';
+import { type Condition, severities } from '@starling/telemetry/records';
 import type { Message } from '../../../services/gossip/src/format/message.ts';
 
 export const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });

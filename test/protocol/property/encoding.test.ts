@@ -28,7 +28,7 @@ import {
   signatureOfBundle,
   toHex,
 } from '@starling/gossip';
-import { decodeConditions, encodeConditions } from '@starling/telemetry/records/conditions';
+import { decodeConditions, encodeConditions } from '../../../services/telemetry/src/records/conditions.ts';
 import { describe, expect, it } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.ts';
 import { mutate } from '../fuzz/mutation.ts';

@@ -26,8 +26,10 @@ import {
   topicChangesKind,
   topicsKind,
 } from '@starling/gossip';
-import { conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
-import { encodeRecap, recapKind } from '@starling/telemetry/history/format/recap';
+import { conditionsKind } from '@starling/telemetry/records';
+import { encodeConditions } from '../../../services/telemetry/src/records/conditions.ts';
+import { encodeRecap } from '../../../services/telemetry/src/history/format/recap.ts';
+import { recapKind } from '@starling/telemetry/kinds';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
 import { nodeCredential } from './credential-vectors.ts';
 import { keyOf, plain, type Plain, type SigningKey, signWith } from './keys.ts';

@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream';
 import { paths } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { monitorPaths, monitorSchemas } from '@starling/monitor/api';
-import { revocationsIn, revocationsKind } from '@starling/telemetry/members/revocations/record';
+import { revocationsIn, revocationsKind } from '@starling/telemetry/kinds';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { serveForTest } from '../../../../test/support/receiver-imitations.ts';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.ts';

@@ -1,11 +1,6 @@
 /** `starling revoke`: signs a revocation, hands it to one node, and waits until the others confirm it. */
 import { printable, stateText } from '@starling/contract';
-import {
-  mergeRevocations,
-  type Revocation,
-  revocationsIn,
-  revocationsKind,
-} from '@starling/telemetry/members/revocations/record';
+import { mergeRevocations, type Revocation, revocationsIn, revocationsKind } from '@starling/telemetry/kinds';
 import { readForeignFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parseCertificates } from '@starling/runtime/certificates';
 import { ApiClient } from '../api-client.ts';

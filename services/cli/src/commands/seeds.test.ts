@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { seedListCodec, seedsKind } from '@starling/telemetry/members/seeds/record';
+import { seedListCodec, seedsKind } from '@starling/telemetry/kinds';
 import { expect, it, onTestFinished } from 'vitest';
 import { runInProcess } from '../../../../test/support/command-in-process.ts';
 import { serveForTest } from '../../../../test/support/receiver-imitations.ts';

@@ -1,12 +1,6 @@
 /** `starling seeds`: replaces the seeds of all nodes, and of later invitations. */
 import { listOf } from '@starling/contract';
-import {
-  type SeedList,
-  seedListCodec,
-  seedListLimits,
-  seedsEntryKey,
-  seedsKind,
-} from '@starling/telemetry/members/seeds/record';
+import { type SeedList, seedListCodec, seedListLimits, seedsEntryKey, seedsKind } from '@starling/telemetry/kinds';
 import { signEntry } from '@starling/gossip/format';
 import { ApiClient } from '../api-client.ts';
 import { defineCommand } from '../command.ts';

@@ -12,7 +12,7 @@ import {
   type TrustResponse,
 } from '@starling/contract';
 import { metricId } from '@starling/gossip/format';
-import { recapSteps } from '@starling/telemetry/history/format/recap';
+import { recapSteps } from '@starling/telemetry/kinds';
 import { readForeignFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
 import type { Verification } from '@starling/verification';

@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type EntrySigner, formatSpiffeId } from '@starling/gossip/format';
-import type { Revocation } from '@starling/telemetry/members/revocations/record';
+import type { Revocation } from '@starling/telemetry/kinds';
 import { readForeignFile, readTextFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parsePrivateKey, readRoots } from '@starling/runtime/certificates';
 import { makeLeaf } from '@starling/network/issuance';

@@ -1,4 +1,4 @@
-import type { Revocation } from '@starling/telemetry/members/revocations/record';
+import type { Revocation } from '@starling/telemetry/kinds';
 import { expect, it } from 'vitest';
 import type { KeyedNode } from './members.ts';
 import { describePlan, leftOutNamesOf, planReplacement, type TypedNames } from './replacement-plan.ts';

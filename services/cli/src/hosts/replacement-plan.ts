@@ -4,12 +4,7 @@
  * invited because the network lists it.
  */
 import { findNodes, printable, stateText } from '@starling/contract';
-import {
-  mergeRevocations,
-  type Revocation,
-  revocationsIn,
-  revocationsKind,
-} from '@starling/telemetry/members/revocations/record';
+import { mergeRevocations, type Revocation, revocationsIn, revocationsKind } from '@starling/telemetry/kinds';
 import { ApiClient } from '../api-client.ts';
 import { commandName } from '../installation.ts';
 import { verifiedEntries } from '../signed-entries.ts';

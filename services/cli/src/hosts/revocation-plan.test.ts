@@ -1,6 +1,6 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import { type Revocation, revocationsIn, revocationsKind } from '@starling/telemetry/members/revocations/record';
+import { type Revocation, revocationsIn, revocationsKind } from '@starling/telemetry/kinds';
 import { EntrySet, isEntrySignature } from '@starling/network/replicated';
 import { describe, expect, it } from 'vitest';
 import { operatorIdOf } from './keys.ts';

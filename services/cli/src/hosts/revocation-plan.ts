@@ -7,7 +7,7 @@ import {
   revocationsIn,
   revocationsKind,
   subjectOfRevocation,
-} from '@starling/telemetry/members/revocations/record';
+} from '@starling/telemetry/kinds';
 import { type EntrySigner, isNodeId, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import { commandName } from '../installation.ts';
 import { CommandError } from '../usage.ts';

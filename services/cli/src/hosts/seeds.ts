@@ -1,6 +1,6 @@
 /** The seeds of the operator's folder, and the running hosts that stand in for them in an invitation. */
 import { listOf } from '@starling/contract';
-import { seedListCodec, seedsKind } from '@starling/telemetry/members/seeds/record';
+import { seedListCodec, seedsKind } from '@starling/telemetry/kinds';
 import { parseSeed } from '@starling/runtime';
 import { ApiClient } from '../api-client.ts';
 import { useGateway } from '../gateway-client.ts';

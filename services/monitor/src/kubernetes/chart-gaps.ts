@@ -6,7 +6,7 @@
  */
 import type { Result } from '@starling/gossip/format';
 import { setting } from '@starling/runtime';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { settingNames } from '../manifest.ts';
 import type { Feature } from '../core/feature/feature.ts';
 

@@ -14,8 +14,7 @@ import {
   parseLog,
 } from './engine-api.ts';
 import { type EventGap, exposedToShutdown, hasEngineRestarted } from './engine-restart.ts';
-import { reasonOf } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, reasonOf } from '@starling/telemetry/machine';
 
 const listIntervalMs = 60_000;
 /** A deployment causes many events at once, and they cause one request for the list. */

@@ -2,7 +2,7 @@
  * Names containers without privileges. Only root may ask a container runtime, but everybody can read the command lines of
  * the helpers: Podman's `conmon` has its container's name, and `docker-proxy` has a port and its container's address.
  */
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { isContainerUnit, publicUnitName } from './unit-names.ts';
 
 /** The fields of a workload (workloads.ts) by which a container is recognized. */

@@ -1,6 +1,5 @@
 /** Lists the mounts that hold data, and decides which of them are meant to last. */
-import type { Files } from '@starling/telemetry/machine/files';
-import { type Mount, parseFstab, parseMounts } from '@starling/telemetry/machine/mount-table';
+import { type Files, type Mount, parseFstab, parseMounts } from '@starling/telemetry/machine';
 
 export interface DataMount extends Mount {
   /** Who keeps the mount: the system (`managed`), a person (`casual`), or nobody (`never`), as for an automount. */

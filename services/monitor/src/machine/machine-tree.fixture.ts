@@ -5,9 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
-import { openFiles } from '@starling/telemetry/machine/files';
+import { openFiles, openSystemHost } from '@starling/telemetry/machine';
 import { type Machine, openMachine } from './machine.ts';
-import { openSystemHost } from '@starling/telemetry/machine/system-host';
 
 export interface GroupValues {
   readonly cpuSeconds?: number;

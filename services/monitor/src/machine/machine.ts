@@ -10,8 +10,7 @@
  */
 import { ContainerEngine } from './container-engine.ts';
 import { type DataMounts, readDataMounts } from './data-mounts.ts';
-import { ifUnread } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, ifUnread } from '@starling/telemetry/machine';
 import { NetworkNamespaces } from './network-namespaces.ts';
 import { type Port, PortScanner } from './ports.ts';
 import { ReadResults } from './read-results.ts';

@@ -4,7 +4,7 @@
  */
 import { isCronJobPod, workloadOfPod } from './pod-names.ts';
 import { processesIn } from './container-names.ts';
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { isContainerUnit } from './unit-names.ts';
 import { type Workload, workloadInPath } from './workloads.ts';
 

@@ -2,10 +2,9 @@ import { expect, it } from 'vitest';
 import { AddressBook } from '@starling/monitor/traffic/dependencies/addresses';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { readTcpSockets } from './connections.ts';
-import type { Host } from '@starling/telemetry/machine/host';
-import { openFiles } from '@starling/telemetry/machine/files';
+import type { Host } from '../../../telemetry/src/machine/host.ts';
+import { openFiles, withOwnAddress } from '@starling/telemetry/machine';
 import { openMachine } from './machine.ts';
-import { withOwnAddress } from '@starling/telemetry/machine/own-address';
 import { readListeners } from './sockets.ts';
 
 const line = (local: string, remote: string, state: string): string =>

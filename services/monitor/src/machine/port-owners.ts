@@ -5,7 +5,7 @@
 import { withProgramFirst } from '@starling/monitor/api';
 import { PublishedPorts } from './container-names.ts';
 import type { ListedContainer } from './engine-api.ts';
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { loginUids, serviceGroupsByUser } from './service-users.ts';
 import type { Listener } from './sockets.ts';
 import type { Systemd } from './systemd.ts';

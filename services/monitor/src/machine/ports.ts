@@ -1,7 +1,7 @@
 /** Lists the ports at which services listen, with their owners. */
 import type { ContainerEngine } from './container-engine.ts';
 import type { ListedContainer } from './engine-api.ts';
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { findOwners, type PortOwner } from './port-owners.ts';
 import { type Listener, readListeners } from './sockets.ts';
 import type { Systemd } from './systemd.ts';

@@ -1,5 +1,5 @@
 /** Reads from the control group of a unit whether its processes run. */
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 
 const maxProcesses = 16;
 const maxGroups = 8;

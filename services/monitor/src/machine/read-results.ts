@@ -4,7 +4,7 @@
  */
 import type { GapReasonName } from '@starling/monitor/api';
 import { withoutAddresses } from './masked-addresses.ts';
-import { ReadError } from '@starling/telemetry/machine/errors';
+import { ReadError } from '@starling/telemetry/machine';
 
 /** @param reason null if `what` has been read whole */
 type Listener = (what: string, reason: string | null, name: GapReasonName) => void;

@@ -2,7 +2,7 @@
  * Attributes sockets to services on a host without `ss`. /proc/net shows only the user of a socket, but most packages give
  * their service a user of its own: a socket of the user `redis` belongs to the only service that runs as `redis`.
  */
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { processesIn } from './processes.ts';
 import type { Workload } from './workloads.ts';
 

@@ -1,6 +1,6 @@
 /** The settings that decide what the monitor watches on its machine. Several features read each setting. */
 import { readBoolean, readDuration, setting } from '@starling/runtime';
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { settingNames } from '../manifest.ts';
 
 export const expectationSettings = {

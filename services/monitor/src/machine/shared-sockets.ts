@@ -4,9 +4,16 @@
  * The kernel lists both ends of a connection in the namespace of the client.
  */
 import { groupBy } from '@starling/contract';
-import { ifUnread } from '@starling/telemetry/machine/errors';
-import { type Files, known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
-import { type Mount, parseMounts } from '@starling/telemetry/machine/mount-table';
+import {
+  type Files,
+  ifUnread,
+  known,
+  type Mount,
+  parseMounts,
+  type Result,
+  unknown,
+  unknownIfUnread,
+} from '@starling/telemetry/machine';
 import { hasSeparateNetwork, type Namespace, type NetworkNamespaces } from './network-namespaces.ts';
 import { connectionsOf, parseUnixSockets, type UnixListener } from './unix-sockets.ts';
 

@@ -1,5 +1,5 @@
 /** Reads the listening sockets of the machine from /proc/net (proc_net(5)). */
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 
 /** All sockets that listen at one port. */
 export interface Listener {

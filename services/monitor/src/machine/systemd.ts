@@ -1,6 +1,5 @@
 /** Asks systemd about its units. `systemctl` needs no privileges for that. */
-import { isAbsence, NoAnswerError, orUnknown, reasonOf } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, isAbsence, NoAnswerError, orUnknown, reasonOf } from '@starling/telemetry/machine';
 
 const properties = [
   'Id',

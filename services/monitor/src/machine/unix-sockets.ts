@@ -4,8 +4,7 @@
  * owner of the socket's file, and the client stays unknown.
  */
 import { groupBy } from '@starling/contract';
-import { ifUnread } from '@starling/telemetry/machine/errors';
-import { type Files, known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
+import { type Files, ifUnread, known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine';
 import { processesIn, usersOf } from './processes.ts';
 import { serviceNameOf } from './unit-names.ts';
 import type { Workload } from './workloads.ts';

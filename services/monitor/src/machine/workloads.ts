@@ -2,8 +2,7 @@
 import { decodeContainer } from '@starling/monitor/api';
 import type { ContainerEngine } from './container-engine.ts';
 import { nameContainer } from './container-names.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, orUnknown } from '@starling/telemetry/machine';
 import { publicUnitName } from './unit-names.ts';
 
 interface Identity {

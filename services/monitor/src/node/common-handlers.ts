@@ -6,10 +6,8 @@ import type { LoggedIncident } from '../core/incidents/incident.ts';
 import { networkEvents } from '../network-incidents.ts';
 import { pastFindings } from '../past-findings.ts';
 import { recordKinds } from '../record-kind-list.ts';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import type { PlugInHandlers } from '@starling/telemetry/feature/plug-in';
-import { findId, historyDefinitionsOf } from '@starling/telemetry/view/route-parts';
-import { readQueryTime } from '@starling/telemetry/history/query-time';
+import { findId, historyDefinitionsOf, type NetworkReader, readQueryTime } from '@starling/telemetry/view';
+import type { PlugInHandlers } from '@starling/telemetry/feature';
 
 /** @param logged returns the incident log of this node */
 export function commonHandlers(

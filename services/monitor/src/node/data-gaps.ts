@@ -1,6 +1,6 @@
 /** Finds the times for which this node has no data, so that a summary does not call them quiet. */
 import { dayMs, type HistorySeries, type Span, type TimelineEvent } from '@starling/contract';
-import type { TimeRange } from '@starling/telemetry/view/network-reader';
+import type { TimeRange } from '@starling/telemetry/view';
 
 export interface Gap extends Span {
   /** True if the node has a record of its stop and its start. Otherwise it only lacks values. */

@@ -14,15 +14,16 @@ import { recordKinds } from '../record-kind-list.ts';
 import type { Watchers } from '../watchers/watchers.ts';
 import type { CertificateSource, Member, probe } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
-import type { FeatureList, ListOffers } from '@starling/telemetry/feature/feature-list';
-import type { NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
-import type { ModeBase } from '@starling/telemetry/feature/plug-in';
 import {
   type FeatureDependencies,
+  type FeatureList,
   featureResources,
+  type ListOffers,
+  type ModeBase,
+  type NodeServices as TelemetryServices,
   type RunningFeatures,
-} from '@starling/telemetry/feature/running-features';
-import { watchErrorLogger } from '@starling/telemetry/kubernetes/watch-errors';
+  watchErrorLogger,
+} from '@starling/telemetry/feature';
 
 /** What only the monitor uses of the outside world. The virtual fleet (test/fleet) replaces these parts. */
 export interface MonitorResources extends Pick<NodeServices, 'probes' | 'openReceiverTransport'> {

@@ -1,12 +1,12 @@
 import { headlineOf } from '@starling/monitor/api';
-import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
+import { type Condition, conditionsKind } from '@starling/telemetry/records';
 import type { Finder } from '../core/findings/finder.ts';
 import type { Findings } from '../core/findings/findings.ts';
 import { beforeEach, expect, it } from 'vitest';
 import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
 import { other, self, third, type ViewFixture } from '../../../../test/support/network-view.ts';
 import { FindingChanges } from '../../../node/src/api/finding-changes.ts';
-import { networkExposition } from '@starling/telemetry/prometheus/network-exposition';
+import { networkExposition } from '@starling/telemetry/prometheus';
 import { seriesOfFindings } from '../prometheus/finding-series.ts';
 
 const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };

@@ -1,7 +1,7 @@
 /** The routes of a full node that need the monitor, apart from the routes that single features serve. */
 import type { Now } from '@starling/gossip';
 import type { MonitorRouteHandlers } from '@starling/monitor/api';
-import type { RunningMode } from '@starling/telemetry/feature/plug-in';
+import type { RunningMode } from '@starling/telemetry/feature';
 import { commonHandlers } from './common-handlers.ts';
 import { incidentHandlers, type IncidentsReader } from './incident-handlers.ts';
 import { serviceHandlers } from './service-handlers.ts';

@@ -9,13 +9,11 @@ import {
   type WholeIncident,
   wholeIncidentsOf,
 } from '@starling/monitor/api';
-import type { FindingsReader } from '@starling/telemetry/feature/plug-in';
+import type { FindingsReader } from '@starling/telemetry/feature';
 import { kindOf } from '../core/findings/finding-kinds.ts';
 import { describeIncident, endOf, findIncident, type LoggedIncident } from '../core/incidents/incident.ts';
 import { networkIncidents } from '../network-incidents.ts';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { throwUnknownNode } from '@starling/telemetry/view/route-parts';
-import { readQueryTime } from '@starling/telemetry/history/query-time';
+import { type NetworkReader, readQueryTime, throwUnknownNode } from '@starling/telemetry/view';
 
 /** An answer has at most this many incidents; the newest are kept. */
 const maxIncidents = 5_000;

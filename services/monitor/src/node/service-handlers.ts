@@ -4,7 +4,7 @@ import { parseSubject } from '../core/causes/subject.ts';
 import { finderViewOf } from '../core/findings/finder.ts';
 import type { Job } from '../service-drafts.ts';
 import { listServices } from '../service-list.ts';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { NetworkReader } from '@starling/telemetry/view';
 import type { IncidentsReader } from './incident-handlers.ts';
 
 /** Returns no handler if a feature that is a source has not started. */

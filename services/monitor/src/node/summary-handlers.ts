@@ -15,8 +15,7 @@ import { describeIncident } from '../core/incidents/incident.ts';
 import { incidentLimits } from '../core/incidents/incident-log.ts';
 import { networkEvents, networkIncidents } from '../network-incidents.ts';
 import { headlineOfIncident } from '../past/reports/headline.ts';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { readQueryTime } from '@starling/telemetry/history/query-time';
+import { type NetworkReader, readQueryTime } from '@starling/telemetry/view';
 import { findGaps, type Gap } from './data-gaps.ts';
 import type { IncidentsReader } from './incident-handlers.ts';
 

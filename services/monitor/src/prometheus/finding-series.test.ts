@@ -1,4 +1,4 @@
-import { networkExposition } from '@starling/telemetry/prometheus/network-exposition';
+import { networkExposition } from '@starling/telemetry/prometheus';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.ts';
 import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';

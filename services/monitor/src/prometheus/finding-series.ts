@@ -1,10 +1,8 @@
 /** Findings and incidents as series of Prometheus. */
 import { printable } from '@starling/contract';
 import { type Finding, type FindingGroup, groupByIncident, incidentLabelOf, raisesAlert } from '@starling/monitor/api';
-import type { FindingExporter, FindingSeries } from '@starling/telemetry/prometheus/finding-series';
-import { clusterLabelOf } from '@starling/telemetry/prometheus/network-exposition';
-import type { Labels } from '@starling/telemetry/prometheus/prometheus-names';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import { clusterLabelOf, type FindingExporter, type FindingSeries, type Labels } from '@starling/telemetry/prometheus';
+import type { NetworkReader } from '@starling/telemetry/view';
 import type { Findings } from '../core/findings/findings.ts';
 import { maxForeignFindings, selectFindings } from './finding-selection.ts';
 

@@ -1,7 +1,5 @@
 /** The record of a machine's access to its container engine, and of its containers in trouble (PROTOCOL 4.26). */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { codecOf, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../manifest.ts';
 
 /** The index of a value is its number on the wire. `none` means that containers run, and that the node may not ask. */

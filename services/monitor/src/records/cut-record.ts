@@ -1,6 +1,5 @@
 /** The record in which a node says what only the nodes on its side of a cut can know (PROTOCOL 4.10). */
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../manifest.ts';
 
 /**

@@ -6,7 +6,7 @@
  * count as failed for that reason. So this node takes over their checks, and blames neither a line nor a machine.
  */
 import type { NodeStatus } from '@starling/contract';
-import { isPresent } from '@starling/telemetry/members/find-node';
+import { isPresent } from '@starling/telemetry/records';
 import type { NetworkSnapshot } from './finder-view.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** What finders and the parts of the graph know about the network. */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 
 /** The network at one moment, as one node sees it. */
 export interface NetworkSnapshot {

@@ -1,5 +1,5 @@
 /** The subjects of the blind spots that several features name. */
-import type { FeatureContext } from '@starling/telemetry/feature/feature';
+import type { FeatureContext } from '@starling/telemetry/feature';
 
 /** The blind spots of the scan for changed files, which the report of an incident repeats. */
 export const scanBlindSpots = { partial: 'changes of some files', whole: 'changes of files' } as const;

@@ -3,8 +3,7 @@
  * PROTOCOL 4.10).
  */
 import { compareBytes, encodeUtf8, Reader, toHex, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../manifest.ts';
 
 export interface Notified {

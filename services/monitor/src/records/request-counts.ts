@@ -7,10 +7,8 @@ import type { NodeId } from '@starling/gossip/format';
 import type { CheckInfo } from '@starling/monitor/api';
 import { kindNumbers } from '../manifest.ts';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.ts';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import type { FinderView } from './finder-view.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import { derived } from '../platform/derived.ts';
 
 /** The kinds of bad answers, the gravest first: a status from 500 on, a visitor who stopped waiting, and a slow answer. */

@@ -3,9 +3,7 @@
  * record, and the ledger of ports in `expectations` reads it.
  */
 import type { NodeId } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
-import { firstItemsOf, isEmptyList } from '@starling/telemetry/records/shrinking';
+import { codecOf, field, type Field, firstItemsOf, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../manifest.ts';
 
 /**

@@ -13,8 +13,7 @@ import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { kindNumbers } from '../manifest.ts';
 import type { FinderView, NetworkSnapshot } from './finder-view.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { isShutOut } from './expired-certificates.ts';
 
 /** A time in which the node's process did not run, although work was due. */

@@ -1,9 +1,7 @@
 /** The record in which a machine lists the ports that it uses, by node and never by address (PROTOCOL 4.24). */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../manifest.ts';
 import { type NodeTag, portField, tagField } from './served-ports.ts';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 /**
  * - `working`: the client has used the service in the last minutes.

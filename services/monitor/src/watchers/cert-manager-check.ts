@@ -1,6 +1,5 @@
 /** Finds out whether cert-manager keeps another pod from starting. A pod without a certificate cannot say so by gossip. */
-import { certificateRequests } from '@starling/network/kubernetes/certificate-requests';
-import { type KubernetesClient, toApiServerError } from '@starling/network/kubernetes/client';
+import { certificateRequests, type KubernetesClient, toApiServerError } from '@starling/network/kubernetes';
 
 /** The label that a node gives to its CertificateRequests. */
 const podLabel = 'starling-pod-uid';

@@ -2,9 +2,9 @@ import type { V1Pod } from '@kubernetes/client-node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.ts';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { evictionOf, machineOf, openCluster, podOf } from './cluster.ts';
-import { volumeClaims } from '@starling/telemetry/kubernetes/volume-claims';
+import { volumeClaims } from '@starling/telemetry/kubernetes';
 
 let api: FakeKubernetesApi;
 beforeEach(async () => void (api = await FakeKubernetesApi.start()));

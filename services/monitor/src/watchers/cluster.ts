@@ -10,11 +10,10 @@ import type {
   ClusterWatch,
 } from '../platform/kubernetes/cluster.ts';
 import { withoutAddresses } from '../platform/foreign-text.ts';
-import type { ApiServerError } from '@starling/network/kubernetes/api-server-error';
+import { type ApiServerError, type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes';
 import { awaitsCertManager } from './cert-manager-check.ts';
-import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
 import { watchCollection } from './collection.ts';
-import { Informer, type InformerOptions } from '@starling/telemetry/kubernetes/informer';
+import { Informer, type InformerOptions } from '@starling/telemetry/kubernetes';
 import { endpointOf, watchOwnPods } from './own-pods.ts';
 import { watchRoutes } from './routes.ts';
 import { watchWorkloads } from './workloads.ts';

@@ -3,7 +3,7 @@
  * request for several namespaces, so each of them gets its own informer.
  */
 import type { KubernetesObject } from '@kubernetes/client-node';
-import { Informer, type InformerOptions } from '@starling/telemetry/kubernetes/informer';
+import { Informer, type InformerOptions } from '@starling/telemetry/kubernetes';
 
 export interface CollectionOptions<Source extends KubernetesObject, Value> extends InformerOptions<Source, Value> {
   /** Absent for the whole cluster. */

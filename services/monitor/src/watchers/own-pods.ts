@@ -2,7 +2,7 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { metricsLabelsOf } from '../machine/metrics-labels.ts';
 import type { OwnPod, OwnPodWatch, PodEndpoint } from '../platform/kubernetes/cluster.ts';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes';
 import { watchCollection, type WatchOptions } from './collection.ts';
 import { nameOf } from './pods.ts';
 

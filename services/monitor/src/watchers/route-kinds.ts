@@ -3,10 +3,9 @@
  * role without the right gets status 403 also for a kind that does not exist.
  */
 import type { V1APIGroupList, V1APIResourceList } from '@kubernetes/client-node';
-import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import { ApiServerError, type KubernetesClient } from '@starling/network/kubernetes';
 import { traefikGroups } from './ingress-routes.ts';
-import { requestObject, requestPage } from '@starling/telemetry/kubernetes/watch-request';
+import { requestObject, requestPage } from '@starling/telemetry/kubernetes';
 
 export interface RouteKind {
   readonly group: string;

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.ts';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { watchRoutes } from './routes.ts';
 
 it('the snapshot follows the Ingresses, and stays the same object until they change', async () => {

@@ -26,7 +26,7 @@ import type {
   UnreadKind,
 } from '../platform/kubernetes/routes.ts';
 import { entranceLabel } from '../records/entrances/declaration.ts';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes';
 import { type Collection, watchCollection, type WatchOptions } from './collection.ts';
 import { counterNamesOfHttpRoute, counterNamesOfIngress } from './counter-names.ts';
 import { contentOfIngressRoute, type IngressRoute, traefikGroups } from './ingress-routes.ts';

@@ -2,7 +2,7 @@ import type { WorkloadSnapshot, WorkloadWatch } from '../platform/kubernetes/clu
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.ts';
 import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { watchWorkloads } from './workloads.ts';
 
 let api: FakeKubernetesApi;

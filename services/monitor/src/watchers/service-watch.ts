@@ -1,7 +1,7 @@
 /** Watches all EndpointSlices, and tells from them which pods are behind each Service. No address is kept. */
 import type { V1EndpointSlice } from '@kubernetes/client-node';
 import type { ClusterService, WorkloadWatch } from '../platform/kubernetes/cluster.ts';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes';
 import { watchCollection, type WatchOptions } from './collection.ts';
 
 interface Slice extends Omit<ClusterService, 'exists'> {

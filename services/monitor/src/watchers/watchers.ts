@@ -5,7 +5,7 @@
 import type { ApiServerProbe } from '../platform/kubernetes/api-server.ts';
 import type { Cluster } from '../platform/kubernetes/cluster.ts';
 import { apiServerProbe } from './api-server-probe.ts';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes';
 import { type DaemonSetOptions, openCluster } from './cluster.ts';
 
 export interface Watchers {

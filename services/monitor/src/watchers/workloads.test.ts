@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.ts';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
 import { recorded } from '../../../../test/support/recorded-cluster.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { podStateOf } from './pods.ts';
 import { warningOf, watchWorkloads } from './workloads.ts';
 

@@ -20,15 +20,14 @@ import type {
   WorkloadWatch,
 } from '../platform/kubernetes/cluster.ts';
 import type { Obstacle } from '../platform/kubernetes/pods.ts';
-import type { ApiServerError } from '@starling/network/kubernetes/api-server-error';
-import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
+import { type ApiServerError, type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes';
 import { type Collection, watchCollection, type WatchOptions } from './collection.ts';
 import { secondRunAfter } from './cron-schedule.ts';
 import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.ts';
 import { networkPolicyOf } from './network-policies.ts';
 import { deploymentLabel, nameOf, podStateOf, replicaSetOf, startupOf, sumAmounts, workloadPodOf } from './pods.ts';
 import { watchServices } from './service-watch.ts';
-import { requestPage } from '@starling/telemetry/kubernetes/watch-request';
+import { requestPage } from '@starling/telemetry/kubernetes';
 
 interface PodMetric extends KubernetesObject {
   readonly containers: readonly { readonly usage: Readonly<Record<string, string>> }[];

@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { build } from 'vite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseHistory } from '@starling/telemetry/history/history-store';
-import { historyFile, recentHistoryFile } from '@starling/telemetry/history/node';
+import { parseHistory } from '../../../telemetry/src/history/history-store.ts';
+import { historyFile, recentHistoryFile } from '../../../telemetry/src/history/node.ts';
 import { StateFile } from './state-file.ts';
 
 let folder: string;

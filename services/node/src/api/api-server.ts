@@ -16,7 +16,7 @@ import {
 import { parseSpiffeId } from '@starling/gossip';
 import { addStreamRoute, checkLoopbackHost, createHttpApp, type HttpAppOptions } from '@starling/http';
 import { separateTurns } from '@starling/runtime';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { NetworkReader } from '@starling/telemetry/view';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { requireTrustedClient } from './client-identity.ts';
 import { maySeeConnections, withoutConnections } from './connection-privacy.ts';

@@ -1,7 +1,7 @@
 import type { RouteHandlers } from '@starling/contract';
 import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import type { PlugIn, RunningMode } from '@starling/telemetry/feature/plug-in';
+import type { PlugIn, RunningMode } from '@starling/telemetry/feature';
 import type { NodeHandlerOptions } from './node-handlers.ts';
 
 export interface ApiOptions extends NodeHandlerOptions, Pick<RunningMode, 'plugInHandlers'> {

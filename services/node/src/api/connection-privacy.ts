@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { type NodeStatus, soleUriOf, type TimelineEvent } from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { NetworkReader } from '@starling/telemetry/view';
 
 /** Their texts name a peer. */
 const eventsOfPeers: ReadonlySet<TimelineEvent['type']> = new Set(['peer-up', 'peer-down', 'refused']);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { FindingsReader } from '@starling/telemetry/feature/plug-in';
+import type { FindingsReader } from '@starling/telemetry/feature';
 
 type Finding = ReturnType<FindingsReader['recent']>[number];
 

@@ -9,9 +9,8 @@ import {
   selectMetrics,
 } from '@starling/contract';
 import { limits, type Now } from '@starling/gossip';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import { findId, historyDefinitionsOf, type NetworkReader } from '@starling/telemetry/view';
 import type { LazyBody } from './json-body.ts';
-import { findId, historyDefinitionsOf } from '@starling/telemetry/view/route-parts';
 import { readRange } from './time-query.ts';
 
 /** The fast and the slow metrics. */

@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { ChangeListener, NodeChange } from '@starling/telemetry/view/network-reader';
+import type { ChangeListener, NodeChange } from '@starling/telemetry/view';
 import { apiLimits } from './api-limits.ts';
 
 interface Frame {

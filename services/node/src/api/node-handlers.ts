@@ -1,10 +1,9 @@
 /** The present state of the network. */
 import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { NodeId, Now } from '@starling/gossip';
-import type { FindingsReader } from '@starling/telemetry/feature/plug-in';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { FindingsReader } from '@starling/telemetry/feature';
+import { findId, type NetworkReader, throwUnknownNode } from '@starling/telemetry/view';
 import type { LazyBody } from './json-body.ts';
-import { findId, throwUnknownNode } from '@starling/telemetry/view/route-parts';
 
 export interface NodeHandlerOptions {
   readonly view: NetworkReader;

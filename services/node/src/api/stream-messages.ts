@@ -1,7 +1,7 @@
 import type { ChangesMessage, NodeSummary, SnapshotMessage, StreamedNode, StreamedRecords } from '@starling/contract';
 import { isProgram, mainMetrics } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import type { NetworkReader } from '@starling/telemetry/view';
 import { apiLimits } from './api-limits.ts';
 import type { FindingChanges } from './finding-changes.ts';
 import type { Changes, Journal } from './journal.ts';

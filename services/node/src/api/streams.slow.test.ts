@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.ts';
 import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
 import { other, third } from '../../../../test/support/network-view.ts';
-import { NetworkState } from '@starling/telemetry/view/network-state';
+import { NetworkState } from '@starling/telemetry/view';
 import { apiLimits } from './api-limits.ts';
 import { Streams } from './streams.ts';
 import { recordKinds } from '@starling/monitor/record-kind-list';

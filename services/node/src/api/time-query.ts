@@ -1,8 +1,7 @@
 /** Reads the times in queries, such as `?from=2h&to=2026-12-22T14:00:00Z&step=5m`. */
 import { dayMs, hourMs, minuteMs, rejectRequest } from '@starling/contract';
-import { countSteps, isFixedEnd, readQueryTime } from '@starling/telemetry/history/query-time';
+import { countSteps, isFixedEnd, readQueryTime, type TimeRange } from '@starling/telemetry/view';
 import { parseDuration } from '@starling/runtime';
-import type { TimeRange } from '@starling/telemetry/view/network-reader';
 
 export { readQueryTime };
 

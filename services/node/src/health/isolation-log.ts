@@ -1,4 +1,4 @@
-import { withoutPeerText } from '@starling/telemetry/members/refusals';
+import { withoutPeerText } from '@starling/telemetry/records';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 

@@ -1,8 +1,7 @@
 /** The Secrets that tell pods the root of the private authority. cert-manager does not replace them when the root changes. */
 import type { V1Secret } from '@kubernetes/client-node';
 import { StartError } from '@starling/network';
-import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
-import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
+import { ApiServerError, type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes';
 
 /**
  * Returns a function that deletes the Secrets if their root is out of date: cert-manager then issues them again at once. The first

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.ts';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { connectToKubernetes, type Kubernetes } from './kubernetes.ts';
 
 const slices = '/apis/discovery.k8s.io/v1/namespaces/demo/endpointslices';

@@ -2,12 +2,15 @@
 import type { Address, Now, Random } from '@starling/gossip';
 import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.ts';
 import { anchorReplacer } from './anchor.ts';
-import { certificateRequests } from '@starling/network/kubernetes/certificate-requests';
-import { type KubernetesClient, openClient } from '@starling/network/kubernetes/client';
+import { certificateRequests, type KubernetesClient, openClient } from '@starling/network/kubernetes';
 import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.ts';
-import { Informer, type InformerLimits } from '@starling/telemetry/kubernetes/informer';
-import { type LabelOptions, readMachineLabelsPatiently } from '@starling/telemetry/kubernetes/machine-labels';
-import { volumeClaims } from '@starling/telemetry/kubernetes/volume-claims';
+import {
+  Informer,
+  type InformerLimits,
+  type LabelOptions,
+  readMachineLabelsPatiently,
+  volumeClaims,
+} from '@starling/telemetry/kubernetes';
 import type { KubernetesSettings } from '../kubernetes-settings.ts';
 
 export interface KubernetesOptions extends KubernetesSettings {

@@ -1,7 +1,6 @@
 /** Connects the API to the view, to the handlers of the features, and to the commands of the member. */
 import { withListenErrors } from '@starling/network';
-import type { RunningMode } from '@starling/telemetry/feature/plug-in';
-import type { FeatureDependencies } from '@starling/telemetry/feature/running-features';
+import type { FeatureDependencies, RunningMode } from '@starling/telemetry/feature';
 import type { Api, ApiOptions } from '../api/api-types.ts';
 import { plugIn } from '../plug-ins.ts';
 import type { UnsavedFiles } from '../unsaved-files.ts';

@@ -1,6 +1,6 @@
 /** Gets the certificates of the node, from files or from cert-manager. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OwnNode } from '@starling/telemetry/feature/feature';
+import type { OwnNode } from '@starling/telemetry/feature';
 import { type CertificateSource, loadCertificateCheck } from '@starling/network';
 import { certificateFile, openCertificateSource, submitRequest } from '../certificates/certificates.ts';
 import type { NodeResources } from './resources.ts';

@@ -1,9 +1,9 @@
 /** Makes this node the application of a member of the network, and builds the view from the member's events. */
 import type { EngineEvent, Now } from '@starling/gossip';
 import { type Application, type CertificateSource, createMember, type Member } from '@starling/network';
-import { longKinds } from '@starling/telemetry/history/format/long-recap';
-import type { KnownKind } from '@starling/telemetry/records/record-kind';
-import { NetworkState } from '@starling/telemetry/view/network-state';
+import { longKinds } from '@starling/telemetry/kinds';
+import type { KnownKind } from '@starling/telemetry/records';
+import { NetworkState } from '@starling/telemetry/view';
 import { EventLog, logKeyUse } from '../health/event-log.ts';
 import { IsolationLog } from '../health/isolation-log.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';

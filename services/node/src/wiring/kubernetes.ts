@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.ts';
 import { replicaLabel } from '@starling/gossip';
 import type { Settings } from '../own-settings.ts';
-import { watchErrorLogger } from '@starling/telemetry/kubernetes/watch-errors';
-import type { NetworkState } from '@starling/telemetry/view/network-state';
+import { watchErrorLogger } from '@starling/telemetry/feature';
+import type { NetworkState } from '@starling/telemetry/view';
 import type { NodeBase } from './base.ts';
 
 /** Loaded on demand, because the client takes memory. */

@@ -1,14 +1,18 @@
 /** Connects the collectors of the machine to the sampler. */
 import type { NodeSummary } from '@starling/contract';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { askMountHelper } from '@starling/telemetry/measuring/mount-helper';
-import { askOwnMounts, type NoteUnread } from '@starling/telemetry/measuring/own-mounts';
-import { replicaCollectors } from '@starling/telemetry/measuring/replica-collectors';
-import { openTelemetry, type Telemetry } from '@starling/telemetry/measuring/telemetry';
-import { userMetricCollector } from '@starling/telemetry/measuring/user-metrics';
-import { watchTextFiles } from '@starling/telemetry/measuring/user-sources';
+import type { Reading } from '@starling/telemetry/feature';
+import {
+  askMountHelper,
+  askOwnMounts,
+  type NoteUnread,
+  openTelemetry,
+  replicaCollectors,
+  Sampler,
+  type Telemetry,
+  userMetricCollector,
+  watchTextFiles,
+} from '@starling/telemetry/machine';
 import { fromMultiple, isReplica, metricId, toMultiple } from '@starling/gossip';
-import { Sampler } from '@starling/telemetry/measuring/sampler';
 import type { Settings } from '../own-settings.ts';
 import type { NodeBase } from './base.ts';
 

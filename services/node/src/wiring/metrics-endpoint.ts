@@ -2,18 +2,22 @@
 import type { NodeSummary } from '@starling/contract';
 import type { MetricsPort } from '@starling/http';
 import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
-import { checkExposition, type ExportedCheck } from '@starling/telemetry/prometheus/check-exposition';
-import type { FindingExporter } from '@starling/telemetry/prometheus/finding-series';
 import {
+  checkExposition,
+  createMetrics,
+  type ExportedCheck,
   type ExpositionOptions,
+  type FindingExporter,
   machineExposition,
+  type Metrics,
   networkExposition,
-} from '@starling/telemetry/prometheus/network-exposition';
-import { createMetrics, type Metrics } from '@starling/telemetry/prometheus/process-metrics';
-import { ScrapeIntervals } from '@starling/telemetry/prometheus/scrape-intervals';
-import { nodeExposition, nodeMetricsPath, scrapeTargets } from '@starling/telemetry/prometheus/scrape-targets';
-import type { KnownKind } from '@starling/telemetry/records/record-kind';
-import { NetworkState } from '@starling/telemetry/view/network-state';
+  nodeExposition,
+  nodeMetricsPath,
+  ScrapeIntervals,
+  scrapeTargets,
+} from '@starling/telemetry/prometheus';
+import type { KnownKind } from '@starling/telemetry/records';
+import { NetworkState } from '@starling/telemetry/view';
 import type { Api } from '../api/api-types.ts';
 import { readinessOf } from '../health/readiness.ts';
 import { plugIn } from '../plug-ins.ts';

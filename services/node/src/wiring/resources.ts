@@ -1,6 +1,6 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
-import type { Files } from '@starling/telemetry/machine/files';
-import type { NodeServices } from '@starling/telemetry/feature/needs';
+import type { Files } from '@starling/telemetry/machine';
+import type { NodeServices } from '@starling/telemetry/feature';
 import type { Log, Workload } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.ts';

@@ -5,7 +5,7 @@
 import type { ApiDescription, NodesResponse, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { NetworkSettings } from '@starling/network';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes';
 import type { NoteUnread } from '../measuring/own-mounts.ts';
 import type { FindingExporter } from '../prometheus/finding-series.ts';
 import type { KnownKind } from '../records/record-kind.ts';

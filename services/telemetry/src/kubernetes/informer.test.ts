@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createTestAuthority } from '../../../../test/support/authority.ts';
 import { eventually } from '../../../../test/support/eventually.ts';
 import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { backoffMs, Informer, type InformerLimits } from './informer.ts';
 
 const path = '/api/v1/namespaces/demo/pods';

@@ -11,8 +11,7 @@ import {
   Watch,
 } from '@kubernetes/client-node';
 import type { Random } from '@starling/gossip';
-import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
-import { type KubernetesClient, toApiServerError } from '@starling/network/kubernetes/client';
+import { ApiServerError, type KubernetesClient, toApiServerError } from '@starling/network/kubernetes';
 import { requestPage, requestWatch } from './watch-request.ts';
 
 export interface InformerOptions<Source extends KubernetesObject, T> {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { openClient } from '@starling/network/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes';
 import { readMachineLabels, readMachineLabelsPatiently } from './machine-labels.ts';
 
 it('reads zone and pool of a machine, whichever provider runs the cluster', async () => {

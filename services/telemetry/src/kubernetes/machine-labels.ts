@@ -1,6 +1,6 @@
 /** Where a machine of a Kubernetes cluster belongs, from the labels of its Node object. */
 import type { Random } from '@starling/gossip';
-import { type KubernetesClient, throwApiServerError, toApiServerError } from '@starling/network/kubernetes/client';
+import { type KubernetesClient, throwApiServerError, toApiServerError } from '@starling/network/kubernetes';
 import { backoffMs } from './informer.ts';
 
 /** The label that a node publishes, and the labels of Kubernetes and its providers that have the value. */

@@ -1,7 +1,7 @@
 /** The claim that a PersistentVolume is bound to, which is the name that people know. */
 import type { V1PersistentVolume } from '@kubernetes/client-node';
 import { BoundedMap } from '@starling/gossip';
-import type { KubernetesClient } from '@starling/network/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes';
 
 const maxVolumes = 2_048;
 const retryMs = 300_000;

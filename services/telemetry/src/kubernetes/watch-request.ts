@@ -7,8 +7,7 @@ import https from 'node:https';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
 import type { KubeConfig, KubernetesListObject, KubernetesObject } from '@kubernetes/client-node';
-import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
-import { retryAfterMsOf } from '@starling/network/kubernetes/client';
+import { ApiServerError, retryAfterMsOf } from '@starling/network/kubernetes';
 
 export interface WatchRequest {
   readonly path: string;

@@ -4,7 +4,8 @@
  */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import type { Finding } from '@starling/monitor/api';
-import type { FeatureList, ListedFeature } from '@starling/telemetry/feature/feature-list';
+import type { FeatureList } from '@starling/telemetry/feature';
+import type { ListedFeature } from '../../../../services/telemetry/src/feature/feature-list.ts';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
 import type { RunningFeature } from '@starling/monitor/core/feature/feature';

@@ -1,7 +1,6 @@
 /** The wire format in which senders tell each other which receiver has taken which message (PROTOCOL 4.10). */
 import type { Finding } from '@starling/monitor/api';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, type Field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 /** The last message that one receiver was meant to get about one problem. */

@@ -12,7 +12,7 @@ import {
   usualNames,
   viewOf,
 } from '../../../../../test/documents/examples/scene.ts';
-import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind } from '@starling/telemetry/records';
 import { completeFinding } from '../../core/findings/finder.ts';
 import { findingKinds } from '../../core/findings/finding-kinds.ts';
 import { quietIf } from '../../core/findings/quiet.ts';

@@ -20,7 +20,7 @@ import {
 } from '@starling/monitor/api';
 import type { Authority } from '@starling/runtime/certificates';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind, isPresent, restartsKind } from '@starling/telemetry/records';
 import { coreSubjects, unprobedSubject } from '../../records/gap-subjects.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
@@ -30,7 +30,6 @@ import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
 import { receiptsKind } from '../common/receipts-record.ts';
 import { countersBySite } from '../../records/request-counts.ts';
-import { restartsKind } from '@starling/telemetry/records/restarts';
 import { describeGaps, type Gap, gapOf } from './gap.ts';
 import { SiteChecks } from './site-checks.ts';
 import {
@@ -46,7 +45,6 @@ import {
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.ts';
-import { isPresent } from '@starling/telemetry/members/find-node';
 import { nodeById } from '../../platform/node-by-id.ts';
 
 /** What the given machines are expected to have. */

@@ -1,7 +1,7 @@
 /** Turns the losses of all nodes into warnings. */
 import { groupBy, listOf } from '@starling/contract';
 import { gapReasonOf, placeOfGap } from '@starling/monitor/api';
-import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind } from '@starling/telemetry/records';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { entrancesKind } from '../../records/entrances/record.ts';
 import { describeGaps, type Gap } from './gap.ts';

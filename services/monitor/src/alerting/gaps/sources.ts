@@ -2,9 +2,8 @@
 import { isExpected, isReplica, kubernetesClusterOf, type MetricInfo } from '@starling/contract';
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
 import { factsOf, type Finding, type Mute, quietReasons } from '@starling/monitor/api';
-import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind, isPresent } from '@starling/telemetry/records';
 import { coreSubjects } from '../../records/gap-subjects.ts';
-import { isPresent } from '@starling/telemetry/members/find-node';
 import { nodeById } from '../../platform/node-by-id.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';

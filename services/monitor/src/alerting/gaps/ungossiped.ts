@@ -1,8 +1,7 @@
 /** Tells `starling doctor` which series of text files and exporters the gossip leaves out. */
-import type { FeatureContext, Reading } from '@starling/telemetry/feature/feature';
-import type { Omission } from '@starling/telemetry/measuring/ungossiped';
-import { droppedUserSeries } from '@starling/telemetry/measuring/user-metrics';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import type { FeatureContext, Reading } from '@starling/telemetry/feature';
+import { droppedUserSeries, type Omission } from '@starling/telemetry/machine';
+import { noteBlindSpot } from '@starling/telemetry/records';
 
 const subjects: Readonly<Record<Omission['cause'], string>> = {
   room: 'gossip of custom series beyond its limit',

@@ -1,6 +1,6 @@
 /** Tells apart addresses that have the same type and host, such as two Slack channels, without revealing them. */
 import { createHash } from 'node:crypto';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import type { NamedAddress } from '../../core/feature/receiver-transport.ts';
 import { receiptLimits } from '../common/receipts-record.ts';
 

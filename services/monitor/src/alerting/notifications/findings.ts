@@ -5,7 +5,7 @@ import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { ownExpiryOf } from '../../records/expired-certificates.ts';
 import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
 import { type Loss, lostSendersKind, maxLosses } from './lost-senders-record.ts';
-import { isPresent } from '@starling/telemetry/members/find-node';
+import { isPresent } from '@starling/telemetry/records';
 
 const network = { type: 'network', nodes: [], name: 'the network' } as const satisfies FindingDraft['subject'];
 const addSender = 'run "starling invite NAME --sender" for another host and join it, or set STARLING_NOTIFY there';

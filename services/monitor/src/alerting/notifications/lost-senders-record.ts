@@ -1,6 +1,5 @@
 /** The record in which a node says which senders of notifications the network has lost. It holds names, and no address. */
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export interface Loss {

@@ -1,7 +1,7 @@
 /** Remembers the new id of a chat that has moved, as a Telegram group does when it becomes a supergroup. */
 import { createHash } from 'node:crypto';
 import type { Needs } from '../../core/feature/needs.ts';
-import { openState, type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { openState, type State, type StateDeclaration, stored } from '@starling/telemetry/records';
 
 type MovedIds = Readonly<Record<string, string>>;
 

@@ -16,7 +16,7 @@ import { readPath, setting, type Task, type ValidSettingValues } from '@starling
 import { addScrapedMetric } from '@starling/http';
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, Provider, RunningFeature } from '../../core/feature/feature.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import type { Finder } from '../../core/findings/finder.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';

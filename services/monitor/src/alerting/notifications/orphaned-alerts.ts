@@ -11,7 +11,7 @@
  */
 import { minuteMs } from '@starling/contract';
 import { type EngineEvent, toHex } from '@starling/gossip';
-import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type State, type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { isTransient } from '../../core/findings/finding-kinds.ts';

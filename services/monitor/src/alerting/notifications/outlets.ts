@@ -1,6 +1,6 @@
 /** The destinations of this sender, and the accounts of what they and the destinations of other senders were told. */
 import type { NodeId, Now } from '@starling/gossip';
-import type { KnownNetwork } from '@starling/telemetry/feature/feature';
+import type { KnownNetwork } from '@starling/telemetry/feature';
 import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../common/receipts-record.ts';
 import { channelIdOf, possibleIdsOf, presentIdOf, receiverNameOf, type Sink } from './addresses.ts';
 import { Debts } from './debts.ts';

@@ -1,7 +1,7 @@
 /** The findings that a sender makes up about itself, without a finder. */
 import type { NodeId } from '@starling/gossip';
 import { type Finding, inState } from '@starling/monitor/api';
-import type { OwnNode } from '@starling/telemetry/feature/feature';
+import type { OwnNode } from '@starling/telemetry/feature';
 import { completeFinding } from '../../core/findings/finder.ts';
 import type { Notification } from './message.ts';
 import type { KnownProblem } from './problem-news.ts';

@@ -10,7 +10,7 @@ import { readPageUrl, setting, type ValidSettingValues } from '@starling/runtime
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { replicateOperatorEntry } from '@starling/telemetry/replicated/operator-entry';
+import { replicateOperatorEntry } from '@starling/telemetry/feature';
 import { type PageAddress, pageAddressCodec, pageEntryKey, pageKind } from './page-record.ts';
 
 export const pageSettings = {

@@ -1,7 +1,5 @@
 /** The wire format of the address of the web UI that an operator has signed (PROTOCOL 6.13). */
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
-import { firstItems } from '@starling/telemetry/records/shrinking';
+import { codecOf, field, firstItems, replicatedKind, type ReplicatedKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export interface PageAddress {

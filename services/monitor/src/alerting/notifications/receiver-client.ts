@@ -1,7 +1,7 @@
 /** Delivers a notification over HTTP or SMTP, with the configured extra headers and CA certificates. */
 import { isLoopbackName } from '@starling/contract';
 import { type AddressMemory, readTextFile } from '@starling/runtime';
-import { FeatureStartError } from '@starling/telemetry/feature/feature';
+import { FeatureStartError } from '@starling/telemetry/feature';
 import { isPrivateAddress } from '@starling/runtime/private-addresses';
 import { DeliveryError } from './delivery-queue.ts';
 import { type HeadersByName, parseHeaders } from './headers-file.ts';

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
+import { ephemeralKind } from '@starling/telemetry/records';
 import { finderViewOf } from '../../core/findings/finder.ts';
 import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
 import { noLosses } from './lost-senders-record.ts';

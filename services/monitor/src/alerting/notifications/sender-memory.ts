@@ -7,13 +7,11 @@
  * the names over.
  */
 import { isExpected, isReplica, minuteMs, type NodeStatus } from '@starling/contract';
-import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
+import { isPresent, mayVanish, type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { notificationsKind, receiversKind } from '../../records/notification-records.ts';
 import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.ts';
-import { isPresent } from '@starling/telemetry/members/find-node';
 
 interface KnownSender {
   /** The node's id. It is empty for a sender that this node knows only from the record of another node. */

@@ -1,7 +1,7 @@
 /** What a node needs to know about the other nodes in order to send notifications without duplicates. */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { KnownNetwork } from '@starling/telemetry/feature/feature';
+import type { KnownNetwork } from '@starling/telemetry/feature';
 import { notificationsKind, senderKind, type SenderState } from '../../records/notification-records.ts';
 import { recentStalls, stallsKind } from '../../records/stalls.ts';
 

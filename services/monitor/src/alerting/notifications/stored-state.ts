@@ -4,7 +4,7 @@
  */
 import { type Finding, raisesAlert } from '@starling/monitor/api';
 import { isHarm } from '../../core/findings/finding-kinds.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { Receipt } from '../common/receipts-record.ts';
 import { serverOf, type SinkIdentity } from './addresses.ts';
 import type { QueuedItem } from './delivery-queue.ts';

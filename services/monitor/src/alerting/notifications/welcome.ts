@@ -12,7 +12,7 @@ import type { FeatureContext } from '../../core/feature/feature.ts';
 import { completeFinding } from '../../core/findings/finder.ts';
 import { entrancesKind } from '../../records/entrances/record.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { Sink } from './addresses.ts';
 import type { Notification } from './message.ts';
 import type { ReceiverTransport } from '../../core/feature/receiver-transport.ts';

@@ -28,7 +28,7 @@ import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type Finder } from '../../core/findings/finder.ts';
 import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import { allFormerNamesOf } from '../../records/entrances/former-names.ts';
-import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';
+import { majorityClockOf } from '@starling/telemetry/feature';
 import { replicateMemberEntries } from '../../core/replicated/member-entries.ts';
 import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.ts';
 import { MuteAnnouncements, SilenceAnnouncements } from './announcements.ts';

@@ -2,8 +2,7 @@
 import { type ApiClient, maxTimeMs, type Person, personSources, printable } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { maxSilenceTextBytes } from '@starling/monitor/api';
-import { replicatedKind } from '@starling/telemetry/replicated/entries';
-import { firstItems } from '@starling/telemetry/records/shrinking';
+import { firstItems, replicatedKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export const maxSilenceMs = 7 * 86_400_000;

@@ -13,10 +13,10 @@
  * graph.
  */
 import type { Feature } from '../feature/feature.ts';
-import type { NoSettings } from '@starling/telemetry/feature/feature';
+import type { NoSettings } from '@starling/telemetry/feature';
 import type { Needs } from '../feature/needs.ts';
 import { finderViewOf } from '../findings/finder.ts';
-import { findNode } from '@starling/telemetry/members/find-node';
+import { findNode } from '@starling/telemetry/records';
 import { declaredPart } from './declared.ts';
 import { withCommonFaults } from './everywhere.ts';
 import { listGraph } from './listing.ts';

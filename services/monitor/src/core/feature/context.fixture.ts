@@ -1,5 +1,5 @@
 /** A whole context for the test of one feature of the monitor, on a machine outside Kubernetes unless the test says otherwise. */
-import type { NoSettings } from '@starling/telemetry/feature/feature';
+import type { NoSettings } from '@starling/telemetry/feature';
 import {
   contextOf as telemetryContextOf,
   type ContextParts as TelemetryParts,

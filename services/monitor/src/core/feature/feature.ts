@@ -10,7 +10,7 @@ import type {
   NoSettings,
   RunningFeature as TelemetryHooks,
   SettingTable,
-} from '@starling/telemetry/feature/feature';
+} from '@starling/telemetry/feature';
 import type { ApiServerProbe } from '../../platform/kubernetes/api-server.ts';
 import type { Cluster } from '../../platform/kubernetes/cluster.ts';
 import type { Machine } from '../../machine/machine.ts';
@@ -18,9 +18,9 @@ import type { Graph } from '../causes/graph.ts';
 import type { TestTimeOf } from '../causes/harm-search.ts';
 import type { GraphSource, Subject } from '../causes/subject.ts';
 import type { Finder, FinderView } from '../findings/finder.ts';
-import type { Explanation } from '@starling/telemetry/records/conditions';
+import type { Explanation } from '@starling/telemetry/records';
 
-declare module '@starling/telemetry/records/blind-spots' {
+declare module '@starling/telemetry/records' {
   // oxlint-disable-next-line typescript/no-empty-object-type
   interface GapReasonNames extends Record<GapReasonName, true> {}
 }

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { createMonitorView, findingsOfView } from '../../../../../test/support/monitor-view.ts';
 import { other, self } from '../../../../../test/support/network-view.ts';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
-import { featureFailureMs, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
+import { featureFailureMs, type IsolatedParts, startIsolated } from '../../../../telemetry/src/feature/isolation.ts';
 import { guardedHooksOf } from './guarded-hooks.ts';
 
 async function run(feature: RunningFeature & { offers?: object }, fallbacks?: object) {

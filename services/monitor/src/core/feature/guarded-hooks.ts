@@ -1,6 +1,6 @@
 /** Keeps an error in one feature from hiding the findings of the others, and turns the error into a finding. */
 import type { NodeId } from '@starling/gossip';
-import type { IsolatedFeature } from '@starling/telemetry/feature/isolation';
+import type { IsolatedFeature } from '@starling/telemetry/feature';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';
 import type { RunningFeature } from './feature.ts';
 

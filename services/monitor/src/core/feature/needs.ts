@@ -5,8 +5,8 @@
 import type { Peer } from '@starling/contract';
 import type { MetricDefinition, NodeId, Now } from '@starling/gossip';
 import type { Finding } from '@starling/monitor/api';
-import type { ListServices, NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
-import type { SharedPast } from '@starling/telemetry/view/past/network-past';
+import type { ListServices, NodeServices as TelemetryServices } from '@starling/telemetry/feature';
+import type { SharedPast } from '@starling/telemetry/view';
 import type { Probes } from '../../platform/probes/probes.ts';
 import type { Graph } from '../causes/graph.ts';
 import type { Subject } from '../causes/subject.ts';
@@ -18,7 +18,7 @@ import type { Problems, Removal } from '../incidents/problem.ts';
 import type { Links } from './links.ts';
 import type { PolicyInForce } from '../policy/policy.ts';
 import type { ReceiverContext, ReceiverTransport } from './receiver-transport.ts';
-import type { Explanation } from '@starling/telemetry/records/conditions';
+import type { Explanation } from '@starling/telemetry/records';
 import type { Rule } from '../rules/rules.ts';
 
 type Available = FeatureContext & NodeServices & FindingResults & CoreOffers & ListServices;

@@ -2,7 +2,7 @@
 import type { Now } from '@starling/gossip';
 import { factsOf, type Finding, incidentIdOf, type Lead, startMsOf } from '@starling/monitor/api';
 import { isAbsence, isHarm, isOutage, kindOf } from '../findings/finding-kinds.ts';
-import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
+import { ClockSteps } from '@starling/telemetry/machine';
 import { compareBadness, type LoggedIncident, withTextOf } from './incident.ts';
 import { LiveIncidents } from './live-incidents.ts';
 import { isDatedByReturn, type OwnAbsence } from './own-absence.ts';

@@ -1,7 +1,7 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
 import { distinctName, groupByEach, type NodeStatus, qualifiedNameOf, zoneOf } from '@starling/contract';
 import { factsOf, type Finding } from '@starling/monitor/api';
-import { isPresent } from '@starling/telemetry/members/find-node';
+import { isPresent } from '@starling/telemetry/records';
 import { kindOf, isAbsence } from '../findings/finding-kinds.ts';
 import { type FinderView, finderViewOf, type NetworkSnapshot } from '../findings/finder.ts';
 import { adoptionsOf } from '../rules/programs/adoptions.ts';

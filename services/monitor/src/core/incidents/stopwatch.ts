@@ -1,6 +1,6 @@
 /** Measures how long problems last, on the monotonic clock, so that a jump of the wall clock gives no false duration. */
 import type { Now } from '@starling/gossip';
-import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
+import { ClockSteps } from '@starling/telemetry/machine';
 
 /** The network's clock reports no smaller error, and a smaller step hardly changes a duration. */
 const toleranceMs = 60_000;

@@ -8,7 +8,7 @@
 import { listOf, qualifiedNameOf } from '@starling/contract';
 import type { FeatureContext } from '../feature/feature.ts';
 import { rulesKind } from '../rules/rules-record.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { Policy } from './policy.ts';
 import { type Loss, policyStatusKind } from './record.ts';
 import { isSelected } from './selector.ts';

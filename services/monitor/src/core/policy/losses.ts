@@ -8,7 +8,7 @@ import { listOf } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { happened, inState } from '@starling/monitor/api';
 import type { KeptEntry } from '@starling/network/replicated';
-import type { Lapse } from '@starling/telemetry/feature/needs';
+import type { Lapse } from '@starling/telemetry/feature';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';
 import { describeLostItems } from './lost-items.ts';
 import { policyVersionOf, unpackPolicy } from './packing.ts';

@@ -9,7 +9,7 @@ import { RulesSource } from '../rules/rules-source.ts';
 import { contextOf } from '../feature/context.fixture.ts';
 import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.ts';
 import { finderViewOf } from '../findings/finder.ts';
-import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { openSystemHost } from '@starling/telemetry/machine';
 import { createSigner } from '../../../../telemetry/src/replicated/replicated.fixture.ts';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { policyFeature } from './node.ts';

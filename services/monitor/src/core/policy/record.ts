@@ -1,8 +1,6 @@
 /** Wire formats (PROTOCOL 4.21): the signed policy, and each node's report of which policy version it runs. */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { field } from '@starling/telemetry/records/fields';
-import { replicatedKind } from '@starling/telemetry/replicated/entries';
+import { field, type RecordKind, replicatedKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export const policyEntryKey = 'policy';

@@ -1,9 +1,7 @@
 /** Replicates entries that any member may sign, such as silences and the notes on incidents. */
 import type { Replica } from '@starling/network/replicated';
-import type { FeatureContext } from '@starling/telemetry/feature/feature';
-import type { Needs } from '@starling/telemetry/feature/needs';
-import type { ReplicatedKind } from '@starling/telemetry/replicated/entries';
-import { type ReplicaOptions, replicate } from '@starling/telemetry/replicated/node';
+import { type FeatureContext, type Needs, type ReplicaOptions, replicate } from '@starling/telemetry/feature';
+import type { ReplicatedKind } from '@starling/telemetry/records';
 import { admittedSigners } from './signers.ts';
 
 export async function replicateMemberEntries(

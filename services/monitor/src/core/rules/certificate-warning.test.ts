@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { certificateReading, expiryFactsOf, gatewayCertificateReading, readValidity } from './certificates.ts';
 import { conditionsFeature } from './node.ts';
-import { conditionsKind } from '@starling/telemetry/records/conditions';
+import { conditionsKind } from '@starling/telemetry/records';
 import type { RunningFeature } from '../feature/feature.ts';
 import { contextOf } from '../feature/context.fixture.ts';
 import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.ts';

@@ -12,10 +12,10 @@ import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
 import { type Authority, renewalLeadMsOf } from '@starling/runtime/certificates';
-import type { OwnNode, Reading } from '@starling/telemetry/feature/feature';
+import type { OwnNode, Reading } from '@starling/telemetry/feature';
 import { settingNames } from '../../manifest.ts';
 import type { FileContent } from '../feature/watch-file.ts';
-import type { Explanation } from '@starling/telemetry/records/conditions';
+import type { Explanation } from '@starling/telemetry/records';
 
 type OwnCertificate = ReturnType<OwnNode['certificate']>;
 type CertificateHolder = Pick<OwnNode, 'certificate' | 'renewalObstacle'>;

@@ -2,7 +2,7 @@ import { type MetricDefinition, type Now, seededRandom } from '@starling/gossip'
 import { expect, it } from 'vitest';
 import { repetitions } from '../../../../../test/support/repetitions.ts';
 import { ConditionMonitor } from './condition-monitor.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { readRules } from './rules-file.ts';
 import { defaultRules, type Rules } from './rules.ts';
 

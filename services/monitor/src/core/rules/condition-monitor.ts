@@ -3,10 +3,10 @@
  */
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { isExplanationOf } from '../../records/earlier-texts.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { LabelIndex } from './label-index.ts';
 import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.ts';
-import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records/conditions';
+import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records';
 import { faultMetrics, type Rule, type Rules } from './rules.ts';
 import { type SavedSeries, WatchedRule } from './watched-rule.ts';
 import type { Withdrawal, WithdrawalReason } from './withdrawals.ts';

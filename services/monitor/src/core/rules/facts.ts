@@ -2,10 +2,16 @@
  * The facts of a node's conditions (PROTOCOL 4.8). The node takes them from the words that it has added itself, which no
  * rule can change. They have a record of their own, because release 0.10.0 rejects a longer record of conditions.
  */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type Condition, maxConditions, type NamedFacts, publishedId } from '@starling/telemetry/records/conditions';
-import { firstItems } from '@starling/telemetry/records/shrinking';
+import {
+  codecOf,
+  type Condition,
+  field,
+  firstItems,
+  maxConditions,
+  type NamedFacts,
+  publishedId,
+  type RecordKind,
+} from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {

@@ -7,7 +7,7 @@ import { kindOf } from '../findings/finding-kinds.ts';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';
 import { type ConditionFacts, conditionFactsKind, namedFactsOf } from './facts.ts';
 import { ruleOf } from './overflow.ts';
-import type { NamedFacts } from '@starling/telemetry/records/conditions';
+import type { NamedFacts } from '@starling/telemetry/records';
 import { quietOf } from '../findings/quiet.ts';
 
 /** The published conditions of one member. */

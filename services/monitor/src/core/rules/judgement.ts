@@ -1,12 +1,11 @@
 /** Evaluates one threshold rule for one metric series, and decides whether the rule fires. */
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now, reservedName } from '@starling/gossip';
-import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
+import { ClockSteps, Total } from '@starling/telemetry/machine';
 import { kindOf } from '../findings/finding-kinds.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { Total } from '@starling/telemetry/measuring/increase';
+import type { Reading } from '@starling/telemetry/feature';
 import { Latch } from './latch.ts';
-import type { Condition, NamedFacts } from '@starling/telemetry/records/conditions';
+import type { Condition, NamedFacts } from '@starling/telemetry/records';
 import { withoutReplicaNumber } from './replica-readings.ts';
 import type { Measure, Rule } from './rules.ts';
 import { attributeOf } from './selection.ts';

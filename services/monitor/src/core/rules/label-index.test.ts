@@ -1,5 +1,5 @@
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { gauge } from '@starling/telemetry/series/series';
+import type { Reading } from '@starling/telemetry/feature';
+import { gauge } from '@starling/telemetry/records';
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from './condition-monitor.ts';
 import { LabelIndex } from './label-index.ts';

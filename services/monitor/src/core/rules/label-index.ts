@@ -1,7 +1,7 @@
 /** Finds the series that a rule may select, so that the work of a rule grows with its own series and not with all. */
 import { groupBy, replicaLabel, withoutTag } from '@starling/contract';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { selectingValuesOf } from '@starling/telemetry/series/series';
+import type { Reading } from '@starling/telemetry/feature';
+import { selectingValuesOf } from '@starling/telemetry/records';
 import type { AttributeFilter } from './rules.ts';
 import { attributeOf } from './selection.ts';
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { type MetricDefinition, type Now, truncateText } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { Sustained } from '../../platform/sustained.ts';
 
 const metric: MetricDefinition = {

@@ -4,7 +4,7 @@ import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.ts
 import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { conditionsFeature } from './node.ts';
-import { conditionsKind } from '@starling/telemetry/records/conditions';
+import { conditionsKind } from '@starling/telemetry/records';
 
 const queueRule = (above: number): string => JSON.stringify({ queue: { metric: 'queue', above, text: 'It is long' } });
 const queue = { metric: { name: 'queue', attributes: {}, unit: '', type: 'gauge', exponent: 0 }, value: 5 } as const;

@@ -18,11 +18,16 @@ import type { RulesResponse } from '@starling/monitor/api';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext, Provider } from '../feature/feature.ts';
-import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature';
 import type { Needs } from '../feature/needs.ts';
-import { findNode } from '@starling/telemetry/members/find-node';
-import type { SeriesReading, StoredSeries } from '@starling/telemetry/series/series';
-import type { State } from '@starling/telemetry/feature/state';
+import {
+  type Condition,
+  conditionsKind,
+  findNode,
+  type SeriesReading,
+  type State,
+  type StoredSeries,
+} from '@starling/telemetry/records';
 import { watchFile } from '../feature/watch-file.ts';
 import {
   certificateMetric,
@@ -38,7 +43,6 @@ import { type ConditionChanges, ConditionMonitor, type SavedConditions } from '.
 import { conditionFactsKind, factsOf } from './facts.ts';
 import { conditionFindings } from './findings.ts';
 import { NextStart } from './next-start.ts';
-import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
 import { adoptionsOf } from './programs/adoptions.ts';
 import { rulesOfProgram } from './programs/evaluation.ts';
 import { conditionsOf, programFindings } from './programs/findings.ts';

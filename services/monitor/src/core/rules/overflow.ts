@@ -1,6 +1,6 @@
 /** Chooses which conditions a node publishes when more conditions fire than fit in one record. */
 import { kindOf } from '../findings/finding-kinds.ts';
-import { type Condition, maxConditions } from '@starling/telemetry/records/conditions';
+import { type Condition, maxConditions } from '@starling/telemetry/records';
 
 export function ruleOf({ id }: Pick<Condition, 'id'>): string {
   return id.split(':', 1)[0] ?? id;

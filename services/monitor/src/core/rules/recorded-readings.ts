@@ -1,7 +1,7 @@
 /** Lets the rules evaluate the series that features hand to the recorder, such as the memory of a service. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { programLabel, type SeriesMetric, type SeriesReading } from '@starling/telemetry/series/series';
+import type { Reading } from '@starling/telemetry/feature';
+import { programLabel, type SeriesMetric, type SeriesReading } from '@starling/telemetry/records';
 import type { Rules } from './rules.ts';
 
 export const recordedSources: readonly string[] = ['recorded series'];

@@ -4,8 +4,8 @@
  */
 import { groupBy, replicaLabel, replicaNumberLabel } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import type { Condition } from '@starling/telemetry/records/conditions';
+import type { Reading } from '@starling/telemetry/feature';
+import type { Condition } from '@starling/telemetry/records';
 import type { Rule } from './rules.ts';
 
 function namesReplicas({ where = {} }: Rule): boolean {

@@ -4,7 +4,7 @@
  */
 import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import type { SeriesMetric } from '@starling/telemetry/series/series';
+import type { SeriesMetric } from '@starling/telemetry/records';
 import { MetricCatalog } from './metric-catalog.ts';
 import type { Rule } from './rules.ts';
 import { selects } from './selection.ts';

@@ -1,9 +1,7 @@
 /**
  * The wire format in which a node lists its rules and how many series each rule matches (record kind 20, PROTOCOL 4.8).
  */
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { codecOf, countingOmitted, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export interface RuleSummary {

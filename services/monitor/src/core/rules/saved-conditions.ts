@@ -1,9 +1,8 @@
 /** The file `conditions.json`, which preserves firing conditions and the list of watched series across a restart. */
 import { kindOf } from '../findings/finding-kinds.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type Condition, severities, type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { SavedConditions } from './condition-monitor.ts';
 import { ruleOf } from './overflow.ts';
-import { type Condition, severities } from '@starling/telemetry/records/conditions';
 
 const { text, number, list, object, orNull } = stored;
 const filledText = { type: 'string', pattern: '[^]' } as const;

@@ -3,7 +3,7 @@ import { withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { labelWithoutSecrets, quoteLabel } from '../../platform/foreign-text/labels.ts';
 import { writtenLabelsOf } from './masked-labels.ts';
-import { selectingValuesOf } from '@starling/telemetry/series/series';
+import { selectingValuesOf } from '@starling/telemetry/records';
 import type { AttributeFilter, Rule } from './rules.ts';
 
 type Attributes = MetricDefinition['attributes'];

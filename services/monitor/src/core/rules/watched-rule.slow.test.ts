@@ -1,15 +1,16 @@
 /** These tests follow rules from a rules file, through metric readings, to the published alerts. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { finderViewOf, type NetworkSnapshot } from '../findings/finder.ts';
 import { ConditionMonitor, type MonitorOptions } from './condition-monitor.ts';
 import { certificateReading } from './certificates.ts';
-import { type Condition, decodeConditions, encodeConditions } from '@starling/telemetry/records/conditions';
+import type { Condition } from '@starling/telemetry/records';
+import { decodeConditions, encodeConditions } from '../../../../telemetry/src/records/conditions.ts';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.ts';
 import { readRules } from './rules-file.ts';
 import { rulesKind } from './rules-record.ts';
-import { parseState } from '@starling/telemetry/feature/state';
+import { parseState } from '../../../../telemetry/src/feature/state.ts';
 import { conditionsFile } from './saved-conditions.ts';
 import { unmatchedRuleFindings } from './unmatched-rules.ts';
 

@@ -1,11 +1,11 @@
 /** Tracks one rule with all its series, including series that have vanished. */
 import { formatTimestamp, groupBy } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
-import { isOfApplication } from '@starling/telemetry/measuring/application-source';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import { isOfApplication } from '@starling/telemetry/machine';
+import type { Reading } from '@starling/telemetry/feature';
 import { writtenLabelsOf } from './masked-labels.ts';
 import { Judgement, type JudgementState } from './judgement.ts';
-import type { Condition } from '@starling/telemetry/records/conditions';
+import type { Condition } from '@starling/telemetry/records';
 import { isRecorded } from './recorded-readings.ts';
 import { oneForEachId, readingsForRule } from './replica-readings.ts';
 import type { Rule } from './rules.ts';

@@ -5,7 +5,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { sentenceOf } from '../../alerting/notifications/message.ts';
 import { SenderNetwork } from '../../alerting/notifications/notifier.fixture.ts';
 import { ConditionMonitor } from './condition-monitor.ts';

@@ -3,9 +3,7 @@
  * message may call such a condition resolved (PROTOCOL 4.8).
  */
 import { encodeUtf8 } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import { publishedId } from '@starling/telemetry/records/conditions';
+import { codecOf, field, publishedId, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 const reasons = ['rule-changed', 'unmeasured', 'check-removed', 'unwatched', 'became-usual'] as const;

@@ -1,4 +1,4 @@
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 
 /** The values from which a machine delays its own probes. */
 const overloadLimits: ReadonlyMap<string, number> = new Map([

@@ -1,5 +1,5 @@
 /** What one place publishes about a service besides up and down, and its form in a record (PROTOCOL 4.22). */
-import { type Field, field } from '@starling/telemetry/records/fields';
+import { type Field, field } from '@starling/telemetry/records';
 
 export interface Degradation {
   /** False while the place only suspects the fault. A suspicion supports another place's report, but decides nothing. */

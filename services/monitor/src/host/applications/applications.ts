@@ -1,10 +1,9 @@
 /** Scrapes the replicas of each application, shares the room between the applications, and says what is missing. */
 import { groupBy, inTurns } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { applicationSource } from '@starling/telemetry/measuring/application-source';
-import type { SeriesReading } from '@starling/telemetry/series/series';
+import { applicationSource, type RankedReading } from '@starling/telemetry/machine';
+import type { SeriesReading } from '@starling/telemetry/records';
 import type { Probes } from '../../platform/probes/probes.ts';
-import type { RankedReading } from '@starling/telemetry/measuring/reading';
 import {
   type CombinedSeries,
   combineSamples,

@@ -12,7 +12,7 @@
  */
 import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
@@ -20,7 +20,7 @@ import type { OwnPodWatch } from '../../platform/kubernetes/cluster.ts';
 import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
 import { scanIntervalMs } from '../../machine/machine.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine';
 import { publishesNames } from '../../machine/settings.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 import { Applications } from './applications.ts';

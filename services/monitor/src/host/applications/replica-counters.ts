@@ -1,6 +1,6 @@
 /** Follows the counters of one container or pod from page to page, also while a page lacks some of them. */
 import type { MetricDefinition } from '@starling/gossip';
-import { Increase, isFirstEvents } from '@starling/telemetry/measuring/increase';
+import { Increase, isFirstEvents } from '@starling/telemetry/machine';
 import { heldMs, type Sample } from './combined-series.ts';
 
 export interface PageTotal {

@@ -2,9 +2,7 @@
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { withoutAddresses } from '../../machine/masked-addresses.ts';
 import type { Probes } from '../../platform/probes/probes.ts';
-import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
-import { UntypedCounters } from '@starling/telemetry/measuring/untyped-counters';
-import { type TextLimits, TextReader } from '@starling/telemetry/measuring/user-sources';
+import { type PrometheusSeries, type TextLimits, TextReader, UntypedCounters } from '@starling/telemetry/machine';
 import type { Sample } from './combined-series.ts';
 import { matchesName } from './declaration.ts';
 import { type PageTotal, ReplicaCounters } from './replica-counters.ts';

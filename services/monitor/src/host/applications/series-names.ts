@@ -2,8 +2,7 @@
 import { metricError, metricId, type MetricDefinition, reservedName } from '@starling/gossip';
 import { type MaskedLabels, withTag, writtenLabels } from '../../core/rules/masked-labels.ts';
 import { quoteLabel, withoutAddresses } from '../../platform/foreign-text.ts';
-import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
-import { defineMetric } from '@starling/telemetry/measuring/user-metrics';
+import { defineMetric, type PrometheusSeries } from '@starling/telemetry/machine';
 
 /** The store of series has this much room for a name with its labels. */
 const maxIdBytes = 400;

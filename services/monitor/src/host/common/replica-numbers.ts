@@ -3,7 +3,7 @@
  * further room in the store, and neither a chart nor an alert ends with the rollout.
  */
 import { replicaNumberLabel } from '@starling/contract';
-import type { SeriesMetric } from '@starling/telemetry/series/series';
+import type { SeriesMetric } from '@starling/telemetry/records';
 
 /**
  * Returns the names of the present replicas in the order of their numbers. A replica keeps its number, unless a lower

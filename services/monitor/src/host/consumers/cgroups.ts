@@ -1,5 +1,5 @@
 /** Reads the resource usage of a control group, for cgroup v1 and v2. All values include the group's children. */
-import { fieldOf } from '@starling/telemetry/machine/files';
+import { fieldOf } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { hierarchyOf } from '../../machine/workloads.ts';
 

@@ -3,11 +3,11 @@
  * usage.
  */
 import { formatMetric } from '@starling/contract';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import type { Resource, TopConsumers } from './record.ts';
-import { parseCpuSeconds, parseMemory } from '@starling/telemetry/machine/proc';
+import { parseCpuSeconds, parseMemory } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
-import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
+import type { ExplainingFacts } from '@starling/telemetry/records';
 
 /** The whole machine's usage: CPUs, bytes of memory, and bytes of I/O per second. A value is 0 if it is unknown. */
 export interface MachineUsage extends Readonly<Record<Resource, number>> {

@@ -2,13 +2,12 @@
  * Reports the failed systemd units. A stop that somebody asked for and a command under `systemd-run` are no failures. Units that
  * also fail on healthy machines have a metric of their own, whose rule sends no notification.
  */
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { gauge } from '@starling/telemetry/series/series';
+import type { Reading } from '@starling/telemetry/feature';
+import { type ExplainingFacts, gauge } from '@starling/telemetry/records';
 import { endingOfUnit } from '../../machine/endings.ts';
 import type { Systemd, UnitProperties, Units } from '../../machine/systemd.ts';
 import { publicUnitName, purposeOf } from '../../machine/unit-names.ts';
 import { describeResult } from '../../machine/unit-results.ts';
-import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /**
  * Maximum number of failed units that are reported by name. Each becomes an alert, and a node publishes only 16 alerts.

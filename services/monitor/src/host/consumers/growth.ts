@@ -2,7 +2,7 @@
  * Finds the process, container or service whose memory usage is growing. That is often not the largest user of memory.
  */
 import { type Consumer, maxConsumers } from './record.ts';
-import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
+import type { ExplainingFacts } from '@starling/telemetry/records';
 
 interface Snapshot {
   readonly usedBytes: number;

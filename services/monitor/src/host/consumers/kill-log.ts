@@ -3,10 +3,10 @@
  * separately.
  */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { formatLimit } from '../../machine/unit-results.ts';
 import type { Kill } from './oom-kills.ts';
-import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
+import type { ExplainingFacts } from '@starling/telemetry/records';
 
 interface TimedKill extends Kill {
   readonly atMs: number;

@@ -1,17 +1,16 @@
 /** Measures which workloads use the most CPU, memory and I/O, counts OOM kills, and words the results for alerts. */
 import type { Now } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.ts';
 import { MemoryGrowth } from './growth.ts';
 import { KillLog } from './kill-log.ts';
 import { type Kill, type MachineKills, withUnitResults } from './oom-kills.ts';
 import type { Consumer, Resource, TopConsumers } from './record.ts';
 import { type Scan, Scanner } from './scanner.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
-import { fieldOf } from '@starling/telemetry/machine/files';
+import { fieldOf, orUnknown } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { isDeletedPod, manyWorkloads } from '../../machine/workloads.ts';
-import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
+import type { ExplainingFacts } from '@starling/telemetry/records';
 
 /**
  * Minimum time between two scans of the workloads. Rates need time to be measured, and several alerts may fire at once.

@@ -11,8 +11,8 @@
  * looking at that node.
  */
 import { isReplica } from '@starling/contract';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import type { Reading } from '@starling/telemetry/feature';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { scanIntervalMs } from '../../machine/machine.ts';
@@ -24,7 +24,7 @@ import { listHostServices } from './service-listing.ts';
 import { addServiceMetrics, ServiceSeries } from './service-series.ts';
 import { knownServices, publishServices } from './services.ts';
 import { currentViewOf } from '../../core/findings/finder.ts';
-import { consumerSettings as settings } from '@starling/telemetry/machine/settings';
+import { consumerSettings as settings } from '@starling/telemetry/machine';
 import { publishesNames } from '../../machine/settings.ts';
 
 /**

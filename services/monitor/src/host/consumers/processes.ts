@@ -1,6 +1,6 @@
 /** Measures the processes that belong to no pod, container or service, such as the processes of a login session. */
 import type { Usage } from './cgroups.ts';
-import { fieldOf } from '@starling/telemetry/machine/files';
+import { fieldOf } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { workloadInPath } from '../../machine/workloads.ts';
 

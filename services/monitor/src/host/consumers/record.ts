@@ -1,6 +1,5 @@
 /** The wire format of a machine's largest users of CPU, memory and disk I/O (record kind 1030, PROTOCOL 4.16). */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type Field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export type Resource = 'cpu' | 'memory' | 'io';

@@ -2,7 +2,7 @@
 import { containsName, printable } from '@starling/contract';
 import type { HostServicesResponse } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { findNode } from '@starling/telemetry/members/find-node';
+import { findNode } from '@starling/telemetry/records';
 import { historyMinutes, servicesKind } from './services-record.ts';
 
 const maxMachines = 100;

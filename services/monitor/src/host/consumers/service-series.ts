@@ -6,7 +6,7 @@ import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import { decodeContainer, decodeUnit } from '@starling/monitor/api';
 import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
-import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
+import type { SeriesMetric, SeriesReading } from '@starling/telemetry/records';
 import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { ListedContainer } from '../../machine/engine-api.ts';
 import { purposeOf, serviceNameOf } from '../../machine/unit-names.ts';

@@ -1,7 +1,12 @@
 /** The wire format of the list of a machine's containers and systemd services (record kind 1031, PROTOCOL 4.16). */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
-import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
+import {
+  codecOf,
+  countingOmitted,
+  field,
+  type Field,
+  firstItemsOf,
+  type RecordKind,
+} from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 /** The index of a value is its number on the wire. `finished` is an exit with code 0 that nobody has requested. */

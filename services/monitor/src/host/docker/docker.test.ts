@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ContainerRun, runAfter, runAsListed } from '../../machine/container-runs.ts';
 import { endingOfContainer } from '../../machine/endings.ts';
 import { parseContainers, parseEvent, parseLog } from '../../machine/engine-api.ts';
-import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { openSystemHost } from '@starling/telemetry/machine';
 import { faultOf } from './faults.ts';
 
 const labels = (service: string, number = '1') => ({

@@ -13,13 +13,12 @@
  */
 import type { Task } from '@starling/runtime';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { type ContainerStates, containerStatesKind } from '../../records/container-states.ts';
 import type { ContainerRun } from '../../machine/container-runs.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
+import { consumerSettings, orUnknown } from '@starling/telemetry/machine';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { NetworkNamespaces } from '../../machine/network-namespaces.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
 import { graceSettings, publishesNames } from '../../machine/settings.ts';
 import { hasListenerIn, readListeners } from '../../machine/sockets.ts';
 import { isContainerUnit } from '../../machine/unit-names.ts';

@@ -1,6 +1,6 @@
 /** The file that preserves how containers have ended, because the engine does not say that twice. */
 import type { ContainerRun } from '../../machine/container-runs.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { ExpectedService } from './expected-services.ts';
 
 export interface StoredRuns {

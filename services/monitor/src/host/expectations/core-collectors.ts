@@ -1,7 +1,7 @@
 /** The line that says what is watched begins with CPU, memory and disks. That is true only while their collectors work. */
 import type { GapReasonName } from '@starling/monitor/api';
 import { coreSubjects } from '../../records/gap-subjects.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 
 /** Returns for each of the three subjects why it is not measured, or null. */
 export function coreObstacles(

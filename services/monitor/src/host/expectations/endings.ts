@@ -2,11 +2,9 @@
  * Remembers and publishes how the services of a machine ended (PROTOCOL 4.23). An ending outlasts the expectation of its
  * port, because a balancer may go on trying a stopped server for days.
  */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItems, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { type ContainerRun, isServiceRun } from '../../machine/container-runs.ts';
 import { type Ending, endingOfContainer, endings } from '../../machine/endings.ts';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 import { kindNumbers } from '../../manifest.ts';
 
 export interface ServiceEnding {

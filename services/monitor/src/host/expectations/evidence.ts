@@ -9,15 +9,13 @@ import { kindNumbers } from '../../manifest.ts';
 import { type GraphSource, subjectId } from '../../core/causes/subject.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, firstItems, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { containerStatesKind } from '../../records/container-states.ts';
-import { codecOf, field } from '@starling/telemetry/records/fields';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';
 import { endingsKind } from './endings.ts';
 import { type Expectation, expectationsKind, maxNameBytes } from './record.ts';
 import { statementOfRule } from '../../core/rules/findings.ts';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** A cause's index is its number on the wire, so add new causes at the end. */
 const suspectedCauses = [

@@ -6,7 +6,7 @@ import { listOf, type NodeStatus, ProblemError } from '@starling/contract';
 import type { ExpectationsResponse, MonitorRouteHandlers } from '@starling/monitor/api';
 import { flatMapInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { findNode } from '@starling/telemetry/members/find-node';
+import { findNode } from '@starling/telemetry/records';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.ts';
 import { type RetireRequests, retireSubject } from './retire-requests.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseState } from '@starling/telemetry/feature/state';
+import { parseState } from '../../../../telemetry/src/feature/state.ts';
 import { choose } from './handlers.ts';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.ts';
 import { type Expectation, expectationKinds, expectationsKind } from './record.ts';

@@ -3,9 +3,9 @@
  * fires.
  */
 import { metricId, type MetricDefinition } from '@starling/gossip';
-import { ifUnread } from '@starling/telemetry/machine/errors';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { gauge } from '@starling/telemetry/series/series';
+import { ifUnread } from '@starling/telemetry/machine';
+import type { Reading } from '@starling/telemetry/feature';
+import { gauge } from '@starling/telemetry/records';
 import { isContainerRuntime } from '../../machine/port-owners.ts';
 import { publicUnitName } from '../../machine/unit-names.ts';
 import { portFaults } from '../../records/served-ports.ts';

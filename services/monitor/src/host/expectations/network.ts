@@ -1,5 +1,5 @@
 /** Observes the default routes and the speeds of the network links. */
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import { Sustained } from '../../platform/sustained.ts';
 import { earnMs, type Entry, type Sighting } from './ledger.ts';
 import type { Machine } from '../../machine/machine.ts';

@@ -3,8 +3,7 @@
  * requests to stop expecting such an item.
  */
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { countingOmitted, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 /** The kinds of watched items. A kind's index is its number on the wire, so add new kinds at the end. */

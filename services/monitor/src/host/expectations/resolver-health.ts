@@ -3,8 +3,7 @@ import { inState, type Statement } from '@starling/monitor/api';
 import { kindNumbers } from '../../manifest.ts';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { type Degradation, goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.ts';
 import { reportDegradation } from '../../core/verdicts/verdict.ts';
 

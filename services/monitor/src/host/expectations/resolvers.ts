@@ -6,7 +6,7 @@ import type { Task } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { NodeServices } from '../../core/feature/needs.ts';
 import { scanJitterMs } from '../../machine/machine.ts';
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.ts';
 import { parseResolvConf } from '../../platform/probes/resolv-conf.ts';
 import { Sustained } from '../../platform/sustained.ts';

@@ -1,5 +1,5 @@
 /** The file that preserves the list of expected ports, mounts and other items across a reboot. */
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { PortEnding } from './endings.ts';
 import type { SavedLedger } from './ledger.ts';
 import { expectationKinds, expectationStates } from './record.ts';

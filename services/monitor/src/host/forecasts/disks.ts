@@ -5,11 +5,16 @@
  * volume of the device mapper. Everything on top of a stalled disk stalls too, so only the lowest device is reported.
  */
 import { type MetricDefinition, truncateText } from '@starling/gossip/format';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { orUnknown } from '@starling/telemetry/machine/errors';
-import { fieldOf, type Files } from '@starling/telemetry/machine/files';
-import { type Mount, parseMounts } from '@starling/telemetry/machine/mount-table';
-import { type DiskCounts, parseDisks } from '@starling/telemetry/machine/proc';
+import type { Reading } from '@starling/telemetry/feature';
+import {
+  type DiskCounts,
+  fieldOf,
+  type Files,
+  type Mount,
+  orUnknown,
+  parseDisks,
+  parseMounts,
+} from '@starling/telemetry/machine';
 
 const stalledMetric = 'starling.disk.stalled';
 const maxStalled = 8;

@@ -1,6 +1,6 @@
 /** Finds which network interface causes the errors in `system.network.errors`, a metric that sums all interfaces. */
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { parseInterfaces } from '@starling/telemetry/machine/proc';
+import type { Reading } from '@starling/telemetry/feature';
+import { parseInterfaces } from '@starling/telemetry/machine';
 
 /**
  * Each network interface has a score of its recent errors. Whenever new errors occur, all scores are first multiplied

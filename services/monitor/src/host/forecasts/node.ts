@@ -10,8 +10,7 @@
  * disks.ts finds stalled disks, and names the devices and mount points in findings about storage.
  * causes.ts also has the built-in rules about kernel limits, swap and hardware.
  */
-import { orUnknown } from '@starling/telemetry/machine/errors';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings, orUnknown } from '@starling/telemetry/machine';
 import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
 import { Disks } from './disks.ts';
 import { storageGraph, withOneForecast } from './findings.ts';

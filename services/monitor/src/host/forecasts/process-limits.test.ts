@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.ts';
-import { openFiles } from '@starling/telemetry/machine/files';
+import { openFiles, openSystemHost } from '@starling/telemetry/machine';
 import { openMachine } from '../../machine/machine.ts';
-import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { openFileCounter, ProcessLimits } from './process-limits.ts';
 

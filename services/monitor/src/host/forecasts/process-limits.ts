@@ -3,9 +3,9 @@
  */
 import { formatCount } from '@starling/contract';
 import type { Machine } from '../../machine/machine.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
+import { orUnknown } from '@starling/telemetry/machine';
 import { hierarchyOf, type Workload } from '../../machine/workloads.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 
 interface Usage {
   readonly name: string;

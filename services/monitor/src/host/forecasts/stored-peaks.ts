@@ -3,7 +3,7 @@
  * utilization causes no "will run out" warning.
  */
 import type { Now } from '@starling/gossip';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 
 export interface Peak {
   readonly resource: string;

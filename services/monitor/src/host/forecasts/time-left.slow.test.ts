@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.ts';
 import { defaultRules } from '../../core/rules/rules.ts';
 import { MemoryGrowth } from '../consumers/growth.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { InterfaceErrors } from './interface-errors.ts';
 import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.ts';
 import { TimeLeft } from './time-left.ts';

@@ -2,7 +2,7 @@
  * Forecasts when memory, disks and limits will be exhausted, and publishes the result as the metric
  * `starling.time_left`.
  */
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { exhaustedShare, Forecast, maxHorizonMs } from './forecast.ts';
 import { mountpoint, type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.ts';
 import type { Peak } from './stored-peaks.ts';

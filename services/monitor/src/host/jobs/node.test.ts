@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.ts';
 import { defaultRules } from '../../core/rules/rules.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { contextOf } from '../../core/feature/context.fixture.ts';
 import { MemoryHost } from '../../machine/memory-host.fixture.ts';
 import { jobsFeature } from './node.ts';
 import { identifyProcess } from '../../machine/job-runs.ts';
-import { jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-metrics';
+import { jobMetrics, openRunMetric } from '@starling/telemetry/records';
 
 const stat = (state: string, startTicks: number): string => `7 (a) b) ${state} ${'0 '.repeat(18)}${startTicks} 0`;
 const killed = 'The job backup did not finish: its run from 2026-01-01 00:00 UTC was killed';

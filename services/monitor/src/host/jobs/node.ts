@@ -9,11 +9,11 @@
  */
 import { formatTimestamp } from '@starling/contract';
 import type { Feature } from '../../core/feature/feature.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { isAbsence, orUnknown, ReadError } from '@starling/telemetry/machine/errors';
+import type { Reading } from '@starling/telemetry/feature';
+import { isAbsence, orUnknown, ReadError } from '@starling/telemetry/machine';
 import { SustainedSet } from '../../platform/sustained.ts';
 import { type Liveness, livenessOf, type ProcFiles } from '../../machine/job-runs.ts';
-import { openRunMetric } from '@starling/telemetry/measuring/job-metrics';
+import { openRunMetric } from '@starling/telemetry/records';
 
 interface OpenRun {
   readonly job: string;

@@ -7,7 +7,7 @@ import { TaskGroup } from '@starling/runtime';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, type FinderView, finderViewOf, runFinders } from '../../core/findings/finder.ts';
 import type { ApiServerAnswer } from '../../platform/kubernetes/api-server.ts';
-import { parseState } from '@starling/telemetry/feature/state';
+import { parseState } from '../../../../telemetry/src/feature/state.ts';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import type { ClusterDetails } from './details-record.ts';
 import { clusterHealthFindings, explainNotReady } from './findings.ts';

@@ -2,8 +2,7 @@
  * Cluster details (kind 35): the quality of the parts in the cluster health record, and the states of further parts
  * (PROTOCOL 4.17).
  */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.ts';
 import { clusterParts, type PartHealth, partStates } from './record.ts';

@@ -13,7 +13,7 @@
 import type { AsOf, NodeStatus } from '@starling/contract';
 import { gapReasonOf } from '@starling/monitor/api';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { settingNames } from '../../manifest.ts';
 import type { Feature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';

@@ -4,7 +4,7 @@
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import { kindNumbers } from '../../manifest.ts';
 import { stripSlots } from '../../platform/probes/strip.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 
 export const clusterParts = ['dns', 'services', 'api-server'] as const;
 

@@ -3,7 +3,7 @@
  * it.
  */
 import { isIP } from 'node:net';
-import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/records';
 import { acceptedAfterMs } from '../../platform/learning.ts';
 import { clusterDetailsKind, type Part } from './details-record.ts';
 import { PartVote } from './part.ts';

@@ -3,7 +3,7 @@
  * evictions.
  */
 import { factsOf, type Finding } from '@starling/monitor/api';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import { imageCacheShare } from './kinds.ts';
 import { withQuietIf } from '../../core/findings/quiet.ts';
 

@@ -7,7 +7,7 @@ import type { ClusterEviction, ClusterMachine, ClusterPod } from '../../platform
 import { machineFindings, reviewAbsences } from './findings.ts';
 import { kubeletDiskReadings } from './kubelet-disk.ts';
 import { type MachineReport, type MachinesRecord, machinesKind } from '../../records/kubernetes/machines-record.ts';
-import { encodeWithin } from '@starling/telemetry/records/shrinking';
+import { encodeWithin } from '@starling/telemetry/records';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { watchMachines } from './watcher.ts';
 

@@ -13,7 +13,7 @@ import { readDuration, setting } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.ts';
 import type { Feature, RunningFeature } from '../../core/feature/feature.ts';
-import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature';
 import type { Needs } from '../../core/feature/needs.ts';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.ts';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.ts';

@@ -1,7 +1,7 @@
 /** Reads the cordon and the taints of one machine from the Kubernetes API, when somebody opens the page of that machine. */
 import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { findNode } from '@starling/telemetry/members/find-node';
+import { findNode } from '@starling/telemetry/records';
 import type { Cluster } from '../../platform/kubernetes/cluster.ts';
 import { machinesKind } from '../../records/kubernetes/machines-record.ts';
 

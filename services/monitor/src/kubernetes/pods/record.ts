@@ -1,7 +1,5 @@
 /** Containers records (kind 33): the containers of a Kubernetes machine that crash or are throttled (PROTOCOL 4.17). */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { codecOf, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 export const containerFaults = ['crash-loop', 'throttled'] as const;

@@ -1,5 +1,5 @@
 /** Finds the pods that are throttled by their CPU limit most of the time. */
-import { fieldOf } from '@starling/telemetry/machine/files';
+import { fieldOf } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { hierarchyOf, type Workload } from '../../machine/workloads.ts';
 import { SustainedSet } from '../../platform/sustained.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { encodePages } from '../../../../telemetry/src/replicated/handover-payloads.ts';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import type { ClusterWorkload } from '../../platform/kubernetes/cluster.ts';
 import { fact, readRevisions } from '../../records/kubernetes/workloads-record.ts';
 import { ChangeLog } from './changes.ts';

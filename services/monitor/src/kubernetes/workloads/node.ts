@@ -27,7 +27,7 @@ import { clusterViewOf } from '../../records/kubernetes/reported-clusters.ts';
 import type { WorkloadAccess } from '../../records/kubernetes/workload-types.ts';
 import { readAccess, readCronJobFailures, workloadsKind } from '../../records/kubernetes/workloads-record.ts';
 import { selectionReports } from './watched-workloads.ts';
-import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records';
 import { maxReportedCronJobs } from './cron-jobs.ts';
 import { workloadFindings, workloadGraph } from './findings.ts';
 import { openChangeLog } from './lasting-changes.ts';

@@ -21,7 +21,7 @@ import {
 import { readDuration, setting, type Task } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 import type { Needs } from '../../core/feature/needs.ts';
 import { attachmentOf } from './attachment.ts';
 import { blame, type Reporter } from './blame.ts';

@@ -5,7 +5,7 @@
 import { zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { NetworkResponse } from '@starling/monitor/api';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 
 /** The types of link faults, worst first. */

@@ -21,9 +21,8 @@ import {
 import { inState, type Statement } from '@starling/monitor/api';
 import { type GraphPart, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
-import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
+import { foreignRootRefusal, mayVanish } from '@starling/telemetry/records';
 import { quietIf } from '../../core/findings/quiet.ts';
-import { foreignRootRefusal } from '@starling/telemetry/members/refusals';
 
 /** What only the connections of this node tell about the loss of its peers. */
 export interface Disconnection {

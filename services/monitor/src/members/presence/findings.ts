@@ -8,7 +8,7 @@ import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { subjectId } from '../../core/causes/subject.ts';
 import { togetherMs } from '../../core/findings/began-together.ts';
 import { cutOffFindings, unexplained } from './cut-off.ts';
-import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
+import { mayVanish } from '@starling/telemetry/records';
 import { type Quiet, quietIf, withQuietIf } from '../../core/findings/quiet.ts';
 import { isShutOut } from '../../records/expired-certificates.ts';
 

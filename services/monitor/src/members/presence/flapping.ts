@@ -8,8 +8,7 @@ import { timeless } from '@starling/monitor/api';
 import { kindNumbers } from '../../manifest.ts';
 import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type RecordKind } from '@starling/telemetry/records';
 import { quietIf } from '../../core/findings/quiet.ts';
 import { isShutOut } from '../../records/expired-certificates.ts';
 

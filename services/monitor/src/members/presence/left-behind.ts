@@ -8,8 +8,8 @@
  */
 import { groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
 import type { Finding } from '@starling/monitor/api';
-import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
-import type { KnownNetwork } from '@starling/telemetry/feature/feature';
+import { ephemeralKind } from '@starling/telemetry/records';
+import type { KnownNetwork } from '@starling/telemetry/feature';
 import { completeFinding, type FinderView } from '../../core/findings/finder.ts';
 import type { NodeServices } from '../../core/feature/needs.ts';
 import { withQuietIf } from '../../core/findings/quiet.ts';

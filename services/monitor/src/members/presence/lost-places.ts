@@ -20,7 +20,7 @@ import { type NodeId, truncateText } from '@starling/gossip/format';
 import { type Finding, inState } from '@starling/monitor/api';
 import { hostOfReplica } from '../../core/causes/replica-hosts.ts';
 import { placeSubjectOf } from '../../core/causes/subject.ts';
-import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
+import { mayVanish } from '@starling/telemetry/records';
 import { nodeById } from '../../platform/node-by-id.ts';
 import { type FinderView, type FindingDraft, runFinders } from '../../core/findings/finder.ts';
 import { problemLimits } from '../../core/incidents/problem.ts';

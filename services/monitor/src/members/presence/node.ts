@@ -33,7 +33,7 @@ import { OutageCounter } from './outage-counter.ts';
 import { OverBudgetPrograms } from './over-budget.ts';
 import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.ts';
 import { isExplainedByOverload, overloadFindings, overloadGraph, withOverloadSymptoms } from './overload.ts';
-import { describeRefusal } from '@starling/telemetry/members/refusals';
+import { describeRefusal } from '@starling/telemetry/records';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.ts';
 import { Relays } from './relays.ts';
 import { sharedNameReadings } from './shared-name.ts';

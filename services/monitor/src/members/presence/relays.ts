@@ -10,7 +10,7 @@ import { type NodeStatus, placesOf } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import type { Finding } from '@starling/monitor/api';
 import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.ts';
-import type { KnownNetwork } from '@starling/telemetry/feature/feature';
+import type { KnownNetwork } from '@starling/telemetry/feature';
 import { nodeById } from '../../platform/node-by-id.ts';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';

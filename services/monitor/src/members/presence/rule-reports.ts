@@ -3,7 +3,7 @@ import { isExpected, listOf, type NodeStatus } from '@starling/contract';
 import { startMsOf } from '@starling/monitor/api';
 import type { FinderView } from '../../core/findings/finder.ts';
 import { conditionFactsKind, namedFactsOf } from '../../core/rules/facts.ts';
-import type { NamedFacts } from '@starling/telemetry/records/conditions';
+import type { NamedFacts } from '@starling/telemetry/records';
 import { ownExpiryOf } from '../../records/expired-certificates.ts';
 
 export interface RuleReport {

@@ -1,6 +1,6 @@
 /** Measures whether other running nodes have the same name as this node. The rule `name-shared` reports them. */
 import { type NodeStatus, qualifiedNameOf } from '@starling/contract';
-import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Reading } from '@starling/telemetry/feature';
 
 const metric = { name: 'starling.name.shared', attributes: {}, unit: '', type: 'gauge', exponent: 0 } as const;
 

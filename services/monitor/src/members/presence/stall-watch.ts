@@ -2,7 +2,7 @@
 import { limits } from '@starling/gossip';
 import type { LostTime } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.ts';
 
 /**

@@ -4,7 +4,7 @@ import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';
 import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';
-import { describeRestart, type Restart, restartsKind } from '@starling/telemetry/records/restarts';
+import { describeRestart, type Restart, restartsKind } from '@starling/telemetry/records';
 
 const minuteMs = 60_000;
 /** Three crashes of a node within this time count as a crash loop. */

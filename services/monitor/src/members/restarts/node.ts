@@ -10,10 +10,10 @@
  */
 import type { Finding } from '@starling/monitor/api';
 import { isAbsence } from '../../core/findings/finding-kinds.ts';
-import type { NoSettings } from '@starling/telemetry/feature/feature';
+import type { NoSettings } from '@starling/telemetry/feature';
 import type { Provider } from '../../core/feature/feature.ts';
 import { crashLoopFindings, withReasonOfReturn } from './findings.ts';
-import { restartsKind } from '@starling/telemetry/records/restarts';
+import { restartsKind } from '@starling/telemetry/records';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.ts';
 import { derived } from '../../platform/derived.ts';
 

@@ -4,9 +4,9 @@ import { findingOf } from '../../../../../test/support/findings.ts';
 import { withoutInhibited } from '../../../../../test/support/findings.ts';
 import { finderViewOf, runFinders } from '../../core/findings/finder.ts';
 import { membershipFindings } from '../presence/findings.ts';
-import { parseState } from '@starling/telemetry/feature/state';
+import { parseState } from '../../../../telemetry/src/feature/state.ts';
 import { crashLoopFindings, withReasonOfReturn } from './findings.ts';
-import { maxRestarts, type Restart } from '@starling/telemetry/records/restarts';
+import { maxRestarts, type Restart } from '@starling/telemetry/records';
 import { beginRun, runLogFile } from './run-log.ts';
 
 const startMs = Date.UTC(2026, 0, 1, 12);

@@ -1,6 +1,5 @@
 /** What a node keeps on disk to tell at its next start how this run ended. */
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { maxRestarts, type Restart } from '@starling/telemetry/records/restarts';
+import { maxRestarts, type Restart, type StateDeclaration, stored } from '@starling/telemetry/records';
 
 export interface Boot {
   /** The kernel's boot id; empty if the system has none. */

@@ -5,7 +5,7 @@ import type { Feature } from '../../core/feature/feature.ts';
 import type { FindingDraft } from '../../core/findings/finder.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { quietIf } from '../../core/findings/quiet.ts';
-import { revocationsFeature } from '@starling/telemetry/members/revocations/node';
+import { revocationsFeature } from '@starling/telemetry/feature';
 
 type OwnNeeds = Needs<'noteLapse' | 'isRevoked' | 'setRevoked'>;
 

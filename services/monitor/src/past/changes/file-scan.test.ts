@@ -14,10 +14,9 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Host } from '@starling/telemetry/machine/host';
-import { openFiles } from '@starling/telemetry/machine/files';
+import type { Host } from '../../../../telemetry/src/machine/host.ts';
+import { openFiles, openSystemHost } from '@starling/telemetry/machine';
 import { openMachine } from '../../machine/machine.ts';
-import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { toListedChange } from './change-types.ts';
 import { describeChangedFiles } from './file-changes.ts';

@@ -4,7 +4,7 @@ import type { ChangesResponse, MonitorRouteHandlers } from '@starling/monitor/ap
 import { readTime } from '@starling/runtime';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
-import { findNode } from '@starling/telemetry/members/find-node';
+import { findNode } from '@starling/telemetry/records';
 import { type PlacedChange, toListedChange } from './change-types.ts';
 import { countDropped } from './dropped-changes.ts';
 import { NetworkChanges, observedJournalOf } from './network-journal.ts';

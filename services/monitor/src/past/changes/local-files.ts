@@ -6,9 +6,7 @@
  * local disk that hangs holds one thread of Node.js and does not stop the node.
  */
 import { posix } from 'node:path';
-import type { Files } from '@starling/telemetry/machine/files';
-import type { PathStatus } from '@starling/telemetry/machine/host';
-import { parseMounts } from '@starling/telemetry/machine/mount-table';
+import { type Files, parseMounts, type PathStatus } from '@starling/telemetry/machine';
 
 export interface FileEntry extends PathStatus {
   /** The path on the machine. None of its folders is a link. */

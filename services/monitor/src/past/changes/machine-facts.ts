@@ -1,5 +1,5 @@
 /** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
-import { orUnknown } from '@starling/telemetry/machine/errors';
+import { orUnknown } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { type JournalEntry, makeChange } from './record.ts';
 

@@ -18,7 +18,7 @@ import { isReplica } from '@starling/contract';
 import type { Finding } from '@starling/monitor/api';
 import { readBoolean, setting } from '@starling/runtime';
 import { scanIntervalMs } from '../../machine/machine.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine';
 import { expectationSettings, publishesNames, watchedParts } from '../../machine/settings.ts';
 import { settingNames } from '../../manifest.ts';
 import type { Feature } from '../../core/feature/feature.ts';

@@ -4,7 +4,7 @@ import type { Finding } from '@starling/monitor/api';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { completeFinding, finderViewOf } from '../../core/findings/finder.ts';
 import type { Machine } from '../../machine/machine.ts';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import { addressesOf } from './addresses.ts';
 import { typeDefinitions } from './change-types.ts';
 import { withoutNames } from './journal.ts';

@@ -2,8 +2,7 @@
  * The wire format of the change journal (record kind 65): a machine's latest changes and users' notes (PROTOCOL 4.19).
  */
 import { truncateText } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type Field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { type Transition, transitionField, unitsField } from './transition.ts';
 

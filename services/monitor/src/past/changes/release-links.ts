@@ -3,7 +3,7 @@
  * swap of a known link, so this costs nothing between two deployments.
  */
 import { posix } from 'node:path';
-import type { Files } from '@starling/telemetry/machine/files';
+import type { Files } from '@starling/telemetry/machine';
 import { type FileEntry, LocalFiles } from './local-files.ts';
 
 const maxLinks = 64;

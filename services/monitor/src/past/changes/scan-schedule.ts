@@ -9,7 +9,7 @@ import { TokenBucket } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
 import { scanBlindSpots } from '../../records/gap-subjects.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import { purposeOf } from '../../machine/unit-names.ts';
 import { FileScan } from './file-scan.ts';
 import { scanLimits } from './local-files.ts';

@@ -1,6 +1,6 @@
 /** Finds the files of each service: the paths that a systemd unit names, and the paths that a container mounts. */
 import { posix } from 'node:path';
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { purposeOf, serviceNameOf } from '../../machine/unit-names.ts';
 

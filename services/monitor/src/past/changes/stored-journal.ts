@@ -3,7 +3,7 @@
  * was down.
  */
 import { toHex } from '@starling/gossip/format';
-import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { ObserverState } from './observer.ts';
 import { journalKind } from './record.ts';
 

@@ -2,7 +2,7 @@
  * The facts from which a way back on a host is built: the part of a journal entry that says which state a link or a
  * container has left (PROTOCOL 4.19). The name of that state is `former` of the entry. No text is ever cut.
  */
-import { type Field, field } from '@starling/telemetry/records/fields';
+import { type Field, field } from '@starling/telemetry/records';
 
 export interface ComposeService {
   readonly project: string;

@@ -1,6 +1,6 @@
 /** Collects the evidence of each incident while the network still has it, and saves the evidence. */
 import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/monitor/api';
-import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind, type State } from '@starling/telemetry/records';
 import { scanBlindSpots } from '../../records/gap-subjects.ts';
 import { parseSubject } from '../../core/causes/subject.ts';
 import type { Graph } from '../../core/causes/graph.ts';
@@ -8,7 +8,6 @@ import { endOf } from '../../core/incidents/incident.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
-import type { State } from '@starling/telemetry/feature/state';
 import { chainOf } from './chain.ts';
 import { type ChartSources, readCharts, trailMs } from './charts.ts';
 import { type IncidentEntries, incidentsIn, periodOf } from './entries.ts';

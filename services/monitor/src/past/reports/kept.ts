@@ -1,7 +1,7 @@
 /** What a node keeps beside its incident log for the reports, in the files `reports.json` and `report-notes.json`. */
 import { groupBy, type Person } from '@starling/contract';
 import type { ExaminedService, ReportChart, ReportEvent } from '@starling/monitor/api';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 
 export const reportLimits = {
   /** The evidence of this many incidents is kept. Warnings lose their evidence before the critical incidents of the last month. */

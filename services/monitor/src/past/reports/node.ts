@@ -16,7 +16,7 @@ import { ProblemError } from '@starling/contract';
 import { parseIncidentId } from '@starling/monitor/api';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
-import type { NoSettings } from '@starling/telemetry/feature/feature';
+import type { NoSettings } from '@starling/telemetry/feature';
 import type { Needs } from '../../core/feature/needs.ts';
 import type { ChartSources } from './charts.ts';
 import { finderViewOf } from '../../core/findings/finder.ts';

@@ -8,7 +8,7 @@ import type { ReplicatedEntry } from '@starling/gossip/format';
 import { maxNoteBytes } from '@starling/monitor/api';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { majorityClockOf } from '@starling/telemetry/replicated/majority-clock';
+import { majorityClockOf } from '@starling/telemetry/feature';
 import { replicateMemberEntries } from '../../core/replicated/member-entries.ts';
 import { fittingNotes, type Note, notesFile } from './kept.ts';
 import { noteIdOf, withoutWithdrawn } from './note-ids.ts';

@@ -2,11 +2,9 @@
 import { personSources, printable } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { maxNoteBytes } from '@starling/monitor/api';
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
+import { codecOf, field, firstItems, replicatedKind, type ReplicatedKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import type { Note } from './kept.ts';
-import { firstItems } from '@starling/telemetry/records/shrinking';
 
 /** A note travels for this long. Each node that has received the note keeps its own copy. */
 export const noteLifetimeMs = 7 * 86_400_000;

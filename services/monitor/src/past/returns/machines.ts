@@ -1,7 +1,6 @@
 /** Hands on the past of the machines that their published histories lack: recent values, and the forgotten machines. */
 import { printable } from '@starling/contract';
-import { type FormerNode, formerNodesFile } from '@starling/telemetry/view/past/former-nodes';
-import { lastHeardIn, recentCopy } from '@starling/telemetry/view/past/recent-copy';
+import { type FormerNode, formerNodesFile, lastHeardIn, recentCopy } from '@starling/telemetry/view';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';

@@ -11,7 +11,7 @@
  * 14:02, its log gets the end at 14:00:39, and the incident "web-1 is missing".
  */
 import { limits } from '@starling/gossip';
-import type { NoSettings } from '@starling/telemetry/feature/feature';
+import type { NoSettings } from '@starling/telemetry/feature';
 import type { Provider } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import type { OwnAbsence } from '../../core/incidents/own-absence.ts';

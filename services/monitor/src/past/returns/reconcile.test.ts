@@ -1,5 +1,5 @@
 import { incidentIdOf } from '@starling/monitor/api';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import { expect, it } from 'vitest';
 import { completeFinding } from '../../core/findings/finder.ts';
 import type { LoggedIncident } from '../../core/incidents/incident.ts';

@@ -1,7 +1,7 @@
 /** The form in which a node hands its incidents to a peer: each entry of the log, without its bulky evidence. */
 import { personSources, printable } from '@starling/contract';
 import { type Finding, monitorSchemas, parseIncidentId, type Statement } from '@starling/monitor/api';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import { completeFinding } from '../../core/findings/finder.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { quietIf } from '../../core/findings/quiet.ts';

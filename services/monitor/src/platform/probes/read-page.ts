@@ -1,5 +1,5 @@
 /** Streams a large page, such as the metrics of a router, so that the node never holds the whole page. */
-import { openPage } from '@starling/telemetry/measuring/user-sources';
+import { openPage } from '@starling/telemetry/machine';
 import type { ProbeTools } from './probe.ts';
 import { type PageRequest, refusedPage } from './probes.ts';
 

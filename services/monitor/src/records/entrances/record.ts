@@ -2,8 +2,7 @@
  * The record in which a node lists the entrances that it requests (PROTOCOL 4.22). The record has no address, and no node
  * sends a request because of another node's record.
  */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, type Field, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { maxCounterTag, maxCounterTags } from './counter-tags.ts';
 import { scopeField } from '../kubernetes/reports.ts';

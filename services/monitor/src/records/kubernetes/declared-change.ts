@@ -2,7 +2,7 @@
  * The facts of a report in the state `changed`: which fields of a Kubernetes object have changed, and how the change can be
  * undone (PROTOCOL 4.17). Commands are built from these facts, so a value is whole or absent.
  */
-import { field } from '@starling/telemetry/records/fields';
+import { field } from '@starling/telemetry/records';
 
 /** The index of an item of these lists is its number on the wire, so add new items at the end. */
 export const declaredTypes = ['rollout', 'restarted', 'reconfigured', 'stopped'] as const;

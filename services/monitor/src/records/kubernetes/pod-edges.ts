@@ -2,11 +2,9 @@
 import type { NodeId } from '@starling/gossip/format';
 import { kindNumbers } from '../../manifest.ts';
 import type { FinderView } from '../finder-view.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItems, type RecordKind } from '@starling/telemetry/records';
 import { portField } from '../served-ports.ts';
 import { append } from './agreement.ts';
-import { firstItems } from '@starling/telemetry/records/shrinking';
 import { derived } from '../../platform/derived.ts';
 import { isFailing, type Use } from '../used-ports.ts';
 

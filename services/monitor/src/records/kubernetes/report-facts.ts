@@ -1,5 +1,5 @@
 /** The typed facts of a report about a workload or a Service (PROTOCOL 4.17). Code decides by these facts, never by a `reason`. */
-import { type Field, field } from '@starling/telemetry/records/fields';
+import { type Field, field } from '@starling/telemetry/records';
 import { type ChangeFacts, changeField } from './declared-change.ts';
 
 /** Why pods do not run. The index of an obstacle, plus 1, is its number on the wire, so add new obstacles at the end. */

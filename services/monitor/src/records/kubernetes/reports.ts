@@ -1,6 +1,5 @@
 /** The form of the records in which the few watchers of the Kubernetes API tell all nodes what they see (PROTOCOL 4.17). */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { type Field, field } from '@starling/telemetry/records/fields';
+import { field, type Field, type RecordKind } from '@starling/telemetry/records';
 import type { ReportFacts } from './report-facts.ts';
 import { maxReasonBytes } from './report-texts.ts';
 

@@ -6,7 +6,7 @@
  * nodes read with `readClusterState` and `readHistory`.
  */
 import { groupBy } from '@starling/contract';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItemsOf } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { changeOfReport, isScaledToZeroIn, podFactsOf } from '../earlier-texts.ts';
 import type { ChangeFacts } from './declared-change.ts';
@@ -21,7 +21,6 @@ import {
   type WatcherKind,
   type WatcherRecord,
 } from './reports.ts';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import type {
   AwaitedService,
   BlockedMachine,

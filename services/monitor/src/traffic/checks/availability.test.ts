@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import { Availability, availabilityFile } from './availability.ts';
 import { SiteTimelines } from './site-timelines.ts';
 import type { CheckVerdict } from './verdicts.ts';

@@ -8,7 +8,7 @@
 import { BoundedMap } from '@starling/gossip';
 import { maxChecks } from '../../core/policy/limits.ts';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import { type SpanName, spanNames, type Totals } from './record.ts';
 import { type GoodTimes, noteGoodTime } from './counted-harm.ts';
 import { mergeSlots, type Slot } from './slot-merge.ts';

@@ -12,7 +12,7 @@ import { outcomes } from '../../platform/probes/outcomes.ts';
 import { expiringFromMs } from '../../platform/probes/certificate-dates.ts';
 import type { CertificateDates } from '../../platform/probes/probes.ts';
 import { derived } from '../../platform/derived.ts';
-import { restartsKind } from '@starling/telemetry/records/restarts';
+import { restartsKind } from '@starling/telemetry/records';
 import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.ts';
 import { adaptToEntrance, routingFindings } from '../entrances/entrance-findings.ts';
 import { hostedChecksKind } from './record.ts';

@@ -1,7 +1,7 @@
 /** Stores the timelines of sites and hands them on, so that a restarted or new node shows the same last hour as its peers. */
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { SiteTimelines, SpansBySite } from './site-timelines.ts';
 import { quorumOf } from './slot-merge.ts';
 import { maxSpans, type RequestHarm, type Span } from './timeline.ts';

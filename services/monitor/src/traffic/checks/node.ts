@@ -22,7 +22,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.ts';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.ts';
 import { policyStatusKind } from '../../core/policy/record.ts';
 import type { FeatureContext, Provider } from '../../core/feature/feature.ts';
-import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature';
 import type { Needs } from '../../core/feature/needs.ts';
 import { openEntranceSource, sourceSettings } from '../entrances/node.ts';
 import type { SuccessesOf } from '../entrances/dead-ends.ts';
@@ -63,7 +63,7 @@ import {
   withTimeline,
 } from './report.ts';
 import { entrancesFile } from '../entrances/saved-entrances.ts';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { unprobedSubject } from '../../records/gap-subjects.ts';
 import { reportUnwatched } from '../entrances/unwatched-report.ts';
 import { votesFile } from './saved-votes.ts';

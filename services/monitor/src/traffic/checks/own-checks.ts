@@ -42,7 +42,7 @@ import {
 } from './record.ts';
 import { maxChecks } from '../../core/policy/limits.ts';
 import { maxListedEntrances } from '../../records/entrances/record.ts';
-import type { State } from '@starling/telemetry/feature/state';
+import type { State } from '@starling/telemetry/records';
 import { OwnDelay } from '../../core/verdicts/own-delay.ts';
 import type { SavedVotes } from './saved-votes.ts';
 import { SiteTimelines } from './site-timelines.ts';

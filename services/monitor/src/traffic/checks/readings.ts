@@ -2,7 +2,7 @@
  * Converts this node's results of checks and sites to series. They are not part of the regular published measurements,
  * which have no room for 100 checks.
  */
-import { type SeriesMetric, type SeriesReading, sitesSource } from '@starling/telemetry/series/series';
+import { type SeriesMetric, type SeriesReading, sitesSource } from '@starling/telemetry/records';
 import { isConclusive } from '../../platform/probes/outcomes.ts';
 import type { Vote } from './record.ts';
 

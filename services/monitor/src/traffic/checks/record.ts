@@ -3,16 +3,14 @@
  * target the node's own machine.
  */
 import { Reader, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, firstItems, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { maxChecks } from '../../core/policy/limits.ts';
 import { maxListedEntrances } from '../../records/entrances/record.ts';
 import { isFailure, outcomeCodes, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
 import type { ProbeResult } from '../../platform/probes/probes.ts';
-import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type Quality, qualityField } from '../../core/verdicts/quality.ts';
 import { stripSlots } from '../../platform/probes/strip.ts';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface Vote extends ProbeResult {
   /** Identifies the service check to which this result belongs. */

@@ -3,7 +3,7 @@
  * dates.
  */
 import { toHex } from '@starling/gossip/format';
-import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/records';
 import { type CheckQuality, checkQualityKind, type LastPass, lastPassesKind, type Votes, votesKind } from './record.ts';
 
 export interface SavedVotes extends Votes {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/findings/finder.ts';
-import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { encodePages } from '../../../../telemetry/src/replicated/handover-payloads.ts';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import type { CountedRequests } from '../../records/request-counts.ts';
 import { Availability } from './availability.ts';
 import { timelinesFile } from './lasting-timelines.ts';

@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { finderViewOf } from '../../core/findings/finder.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.ts';
 import { emptyStrip, markStrip } from '../../platform/probes/strip.ts';
 import { checkOfEntrance } from '../entrances/entrance-checks.ts';

@@ -2,11 +2,9 @@
  * The record in which a machine lists the services whose clients the kernel does not name (PROTOCOL 4.25). The feature
  * `dependencies` publishes the record, and the feature `examination` reads it.
  */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItems, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { portField } from '../../records/served-ports.ts';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface LocalService {
   readonly unit: string;

@@ -2,11 +2,9 @@
  * The record in which a machine reports on the services that it examines (PROTOCOL 4.25). The feature `examination`
  * publishes the record, and the feature `dependencies` reads which edges wait.
  */
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItems, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { portField } from '../../records/served-ports.ts';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** Stands for the Unix sockets of a service wherever a port is expected. */
 export const unixPort = 0;

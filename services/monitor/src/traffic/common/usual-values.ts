@@ -3,12 +3,11 @@
  * values that the other nodes publish, stores these values, and hands them on (handover.ts).
  */
 import { machinesKind } from '../../records/kubernetes/machines-record.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { RecordKind, StateDeclaration } from '@starling/telemetry/records';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import type { StateDeclaration } from '@starling/telemetry/feature/state';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.ts';
-import { ofCluster } from '@starling/telemetry/replicated/handover';
+import { ofCluster } from '@starling/telemetry/past';
 
 export interface UsualValue<Usual> {
   readonly name: string;

@@ -5,7 +5,7 @@
 import { provisionalMs } from '../../platform/learning.ts';
 import { ownNamespace } from '../../machine/connections.ts';
 import type { Machine } from '../../machine/machine.ts';
-import { parseTcpCounters } from '@starling/telemetry/machine/proc';
+import { parseTcpCounters } from '@starling/telemetry/machine';
 import { traceWindowMs } from './flows.ts';
 
 const windowMs = 60_000;

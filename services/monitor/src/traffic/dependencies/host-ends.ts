@@ -5,7 +5,7 @@
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
 import type { Needs } from '../../core/feature/needs.ts';
 import { isLoopback } from '../../machine/connections.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
+import { orUnknown } from '@starling/telemetry/machine';
 import type { Probes } from '../../platform/probes/probes.ts';
 import {
   type Match,

@@ -16,8 +16,7 @@ import {
   socketsPerSlice,
   type TcpSocket,
 } from '../../machine/connections.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
-import { known, type Result, unknownIfUnread } from '@starling/telemetry/machine/files';
+import { known, orUnknown, type Result, unknownIfUnread } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { Counters } from './counters.ts';
 import type { Edge, EdgeLedger, EdgeScan } from './edges.ts';

@@ -3,10 +3,10 @@
  * and behind loopback ports with unnamed clients. Each port of the machine may need them (local-needs.ts).
  */
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { type LocalService, localServicesKind } from '../common/local-services-record.ts';
 import { endingOfUnit } from '../../machine/endings.ts';
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { publicUnitName } from '../../machine/unit-names.ts';
 import { type EdgeLedger, edgeLimits } from './edges.ts';

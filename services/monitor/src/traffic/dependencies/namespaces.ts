@@ -7,7 +7,7 @@ import { maxListedShortCalls, type ShortCall } from '../../records/kubernetes/po
 import { servicesIn } from '../../platform/kubernetes/service-sets.ts';
 import { isLoopback, tcpStates } from '../../machine/connections.ts';
 import { addressesOf } from '../../machine/container-names.ts';
-import { orUnknown } from '@starling/telemetry/machine/errors';
+import { orUnknown } from '@starling/telemetry/machine';
 import { hasSeparateNetwork, type Namespace } from '../../machine/network-namespaces.ts';
 import { EdgeLedger, isEarned, type SavedEdge, type ServerState, type Sighting } from './edges.ts';
 import { emptyFlow, type Flow, sortIntoFlows } from './flows.ts';

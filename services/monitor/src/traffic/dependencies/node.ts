@@ -13,13 +13,13 @@
  * A server also judges its own ports by what their clients need (ports.ts), and the ledger of ports reports the result.
  */
 import { readOneOf, setting } from '@starling/runtime';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { namespaceFilter } from '../../platform/kubernetes/selection.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine';
 import { publishesNames } from '../../machine/settings.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 import { learnAboutContainers } from './containers/node.ts';

@@ -1,7 +1,7 @@
 /** Decides whether a path between services is known to work again. */
 import type { NodeStatus } from '@starling/contract';
 import { factsOf, type Finding } from '@starling/monitor/api';
-import { isPresent } from '@starling/telemetry/members/find-node';
+import { isPresent } from '@starling/telemetry/records';
 import type { FinderView } from '../../records/finder-view.ts';
 import { tagOf } from '../../records/served-ports.ts';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.ts';

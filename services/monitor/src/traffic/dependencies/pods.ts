@@ -5,7 +5,7 @@
 import type { FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf } from '../../core/findings/finder.ts';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { clusterViewOf, reportedService } from '../../records/kubernetes/reported-clusters.ts';
 import { addressesOf } from '../../machine/container-names.ts';

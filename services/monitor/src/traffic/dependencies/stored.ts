@@ -1,6 +1,6 @@
 /** The files with the earned edges, so that a path that is broken by a reboot is still known to have worked. */
 import type { Schema } from '@starling/contract';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { SavedEdge } from './edges.ts';
 import type { SavedOwner } from './namespaces.ts';
 import type { ClosedPort } from './ports.ts';

@@ -2,11 +2,9 @@
 import type { NodeId } from '@starling/gossip/format';
 import { kindNumbers } from '../../manifest.ts';
 import type { FinderView } from '../../core/findings/finder.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { portField } from '../../records/served-ports.ts';
 import { dependenciesKind } from '../../records/used-ports.ts';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 /** A client has moved from one port of a server to another port, as in a blue/green deployment. */
 export interface PortMove {

@@ -2,7 +2,7 @@
 import { decodeOwner } from '@starling/monitor/api';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { noteRead } from '@starling/telemetry/records/blind-spots';
+import { noteRead } from '@starling/telemetry/records';
 import { ownNamespace } from '../../machine/connections.ts';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';

@@ -2,7 +2,7 @@
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
-import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records';
 import type { DeclaredSites, EntranceSource } from '../../records/entrances/declaration.ts';
 import { entranceCountOf, entrancesKind, proberCountFor } from '../../records/entrances/record.ts';
 import { watcherCount } from '../../records/kubernetes/agreement.ts';

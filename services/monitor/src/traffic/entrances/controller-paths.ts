@@ -9,7 +9,7 @@
  */
 import { groupBy, type NodeStatus } from '@starling/contract';
 import { gapReasonOf } from '@starling/monitor/api';
-import { blindSpotsKind, noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { blindSpotsKind, noteBlindSpot } from '@starling/telemetry/records';
 import { watchedSourcesOf } from '../../records/gap-subjects.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { currentViewOf } from '../../core/findings/finder.ts';

@@ -1,6 +1,6 @@
 /** What a host remembers about its entrances across a restart, beside the list that it has published (saved-entrances.ts). */
 import type { Scheduler } from '@starling/runtime';
-import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type State, type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { ContainerPorts } from '../../records/entrances/declaration.ts';
 import { type Entrance, type EntranceList, isFailing, usualAnswers } from '../../records/entrances/record.ts';
 import type { DeadEndOutage } from './dead-ends.ts';

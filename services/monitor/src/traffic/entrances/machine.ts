@@ -18,7 +18,7 @@ import type {
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.ts';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import type { Port } from '../../machine/ports.ts';
-import type { consumerSettings } from '@starling/telemetry/machine/settings';
+import type { consumerSettings } from '@starling/telemetry/machine';
 import { publishesNames } from '../../machine/settings.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type choiceSettings, withChosenPaths, withoutLeftOut } from './choices.ts';

@@ -21,7 +21,7 @@ import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import type { EntranceSource, ExpectedPort } from '../../records/entrances/declaration.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine';
 import { expectationSettings, watchedParts } from '../../machine/settings.ts';
 import { choiceSettings } from './choices.ts';
 import { ClusterEntrances } from './cluster.ts';

@@ -20,7 +20,7 @@ import {
   isFailing,
 } from '../../records/entrances/record.ts';
 import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.ts';
-import type { State } from '@starling/telemetry/feature/state';
+import type { State } from '@starling/telemetry/records';
 import type { Assignment } from '../checks/assignment.ts';
 import { DeadEnds, type SuccessesOf } from './dead-ends.ts';
 import { allowedOutageMs, checkOfEntrance, entranceIntervalMs, variantLimits } from './entrance-checks.ts';

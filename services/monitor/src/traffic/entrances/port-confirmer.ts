@@ -16,7 +16,7 @@ import { canonicalIp, type Task } from '@starling/runtime';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
-import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type State, type StateDeclaration, stored } from '@starling/telemetry/records';
 import { isLoopback } from '../../machine/connections.ts';
 import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.ts';
 import { maxReachedPorts, reachedPortsKind } from './reached-ports.ts';

@@ -9,7 +9,7 @@
  */
 import { groupBy } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { nodeById } from '../../platform/node-by-id.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';

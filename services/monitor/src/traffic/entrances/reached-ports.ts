@@ -1,9 +1,7 @@
 /** The record in which a node says whether it still reaches the ports of its peers' sites (PROTOCOL 4.22). It has no address. */
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { type NodeTag, tagField } from '../../records/served-ports.ts';
-import { isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** A port that the origin has reached at least once. */
 export interface ReachedPort {

@@ -1,8 +1,7 @@
 /** The file that keeps what a node has learned about its entrances, so that an outage outlasts a restart of the node. */
 import { toHex } from '@starling/gossip/format';
 import { type EntranceList, entrancesKind } from '../../records/entrances/record.ts';
-import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { encodeWithin } from '@starling/telemetry/records/shrinking';
+import { decodeStored, encodeWithin, type StateDeclaration, stored } from '@starling/telemetry/records';
 
 /** The list is stored in its wire format, so the file stays compatible across releases. */
 export const entrancesFile: StateDeclaration<EntranceList, { isNewInstallation?: boolean; list: string }> = {

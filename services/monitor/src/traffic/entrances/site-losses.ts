@@ -4,7 +4,7 @@
  * server's configuration became unreadable, is lost.
  */
 import { gapReasonOf } from '@starling/monitor/api';
-import { lossDelayMs } from '@starling/telemetry/records/blind-spots';
+import { lossDelayMs } from '@starling/telemetry/records';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { DeclaredSites } from '../../records/entrances/declaration.ts';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.ts';

@@ -8,7 +8,7 @@ import type { Needs } from '../../core/feature/needs.ts';
 import { kindOf } from '../../core/findings/finding-kinds.ts';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { localServicesKind } from '../common/local-services-record.ts';
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { isContainerUnit, isWorkloadUnit, publicUnitName, workloadUnitOf } from '../../machine/unit-names.ts';
 import { servedPortsKind } from '../../records/served-ports.ts';

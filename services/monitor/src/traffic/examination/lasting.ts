@@ -1,6 +1,6 @@
 /** Measures for how long items stay in a table of the kernel that has no times. */
 import type { Scheduler } from '@starling/runtime';
-import { known, type Result } from '@starling/telemetry/machine/files';
+import { known, type Result } from '@starling/telemetry/machine';
 
 /** A wait counts from 1 s on, so a table with items is read again after this time. */
 const secondLookMs = 1_100;

@@ -1,8 +1,8 @@
 /** Says before any outage which logs a node cannot read although it was told to, with the reason and the remedy. */
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records';
 import { watchedSourcesOf } from '../../records/gap-subjects.ts';
-import type { Unknown } from '@starling/telemetry/machine/files';
+import type { Unknown } from '@starling/telemetry/machine';
 import { LogJudge } from './log-judge.ts';
 import { askJournal, ServiceLog } from './logs.ts';
 

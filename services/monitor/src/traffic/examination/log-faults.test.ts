@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Graph } from '../../core/causes/graph.ts';
 import { contextOf } from '../../core/feature/context.fixture.ts';
-import { known } from '@starling/telemetry/machine/files';
+import { known } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { LogJudge } from './log-judge.ts';
 import { lastWordsOf } from './log-patterns.ts';

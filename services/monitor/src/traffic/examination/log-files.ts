@@ -8,8 +8,7 @@
  */
 import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
-import { type Unknown, unknown } from '@starling/telemetry/machine/files';
-import type { FileStatus, OpenFile } from '@starling/telemetry/machine/host';
+import { type FileStatus, type OpenFile, type Unknown, unknown } from '@starling/telemetry/machine';
 import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
 import { serviceNameOf } from '../../machine/unit-names.ts';
 import type { Excerpt } from './log-patterns.ts';

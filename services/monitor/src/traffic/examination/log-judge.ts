@@ -8,8 +8,7 @@
 import { BoundedMap } from '@starling/gossip';
 import type { WatchedSources } from '../../records/gap-subjects.ts';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
-import { reasonOf } from '@starling/telemetry/machine/errors';
-import { known, type Result, type Unknown, unknown } from '@starling/telemetry/machine/files';
+import { known, reasonOf, type Result, type Unknown, unknown } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { type ErrorLine, reportLimits, type ServiceReport } from '../common/service-reports.ts';
 import { logMemoryMs } from './log-files.ts';

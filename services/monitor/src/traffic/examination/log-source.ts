@@ -1,8 +1,6 @@
 /** What the judge of logs needs from the journal, the files, the containers and the pods of a service. */
 import { StringDecoder } from 'node:string_decoder';
-import { reasonOf } from '@starling/telemetry/machine/errors';
-import { type Unknown, unknown } from '@starling/telemetry/machine/files';
-import type { OpenFile } from '@starling/telemetry/machine/host';
+import { type OpenFile, reasonOf, type Unknown, unknown } from '@starling/telemetry/machine';
 import type { Excerpt } from './log-patterns.ts';
 
 /** The excerpt of each source, or the reason why there is none. The name of a source is the path of a file,

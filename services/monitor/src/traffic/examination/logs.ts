@@ -1,7 +1,6 @@
 /** Reads the last minutes of a service's log, from the journal or the container engine, and from the service's log files. */
 import { quoteForeignText } from '../../platform/foreign-text.ts';
-import { reasonOf } from '@starling/telemetry/machine/errors';
-import { type Unknown, unknown } from '@starling/telemetry/machine/files';
+import { reasonOf, type Unknown, unknown } from '@starling/telemetry/machine';
 import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
 import { processesAt, processesIn } from '../../machine/processes.ts';
 import { isContainerUnit } from '../../machine/unit-names.ts';

@@ -15,12 +15,12 @@
  * the baseline, which takes no wait from below a symptom (usual-waits.ts). That sample also finds a stuck or frozen client
  * that no check covers.
  */
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { logSettings } from '../../platform/foreign-text/settings.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine';
 import { publishesNames } from '../../machine/settings.ts';
 import { tagOf } from '../../records/served-ports.ts';
 import { serviceReportsKind } from '../common/service-reports.ts';

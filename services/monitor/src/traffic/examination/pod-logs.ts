@@ -1,7 +1,6 @@
 /** Reads the logs of a workload on this machine. The container runtime begins each line with its time. */
 import { workloadOfPod } from '../../machine/pod-names.ts';
-import type { Unknown } from '@starling/telemetry/machine/files';
-import type { OpenFile } from '@starling/telemetry/machine/host';
+import type { OpenFile, Unknown } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { describeClosedFile, type Excerpts, type Log, textBetween } from './log-source.ts';
 

@@ -9,9 +9,9 @@ import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.ts';
-import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records';
 import { reportedClusters } from '../../records/kubernetes/reported-clusters.ts';
-import { ifUnread } from '@starling/telemetry/machine/errors';
+import { ifUnread } from '@starling/telemetry/machine';
 import { type PodReport, podReportsKind, reportLimits } from '../common/service-reports.ts';
 import { LogJudge, reportedLines } from './log-judge.ts';
 import { logFilesByWorkload, obstacleToPodLogs, PodLog } from './pod-logs.ts';

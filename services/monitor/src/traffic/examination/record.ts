@@ -1,9 +1,7 @@
 /** The record in which a node publishes the usual waits at the pods of its machine (PROTOCOL 4.25). */
-import { codecOf, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, firstItemsOf, type RecordKind } from '@starling/telemetry/records';
 import { kindNumbers } from '../../manifest.ts';
 import { portField } from '../../records/served-ports.ts';
-import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import type { Load } from './usual-waits.ts';
 
 /** The usual load of one port. */

@@ -9,10 +9,10 @@
  */
 import { groupBy } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { readOwnInodes, type TcpSocket } from '../../machine/connections.ts';
-import { type Result, unknown } from '@starling/telemetry/machine/files';
+import { type Result, unknown } from '@starling/telemetry/machine';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { hasSeparateNetwork } from '../../machine/network-namespaces.ts';
 import { usersOf } from '../../machine/processes.ts';

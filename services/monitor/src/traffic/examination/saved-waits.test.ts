@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
+import { encodePages } from '../../../../telemetry/src/replicated/handover-payloads.ts';
 import { maxUsualValues } from '../common/usual-values.ts';
-import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { formatState, parseState } from '../../../../telemetry/src/feature/state.ts';
 import { waitLimits } from './record.ts';
 import { Baselines, usualWaitsFile } from './saved-waits.ts';
 import { edgeKeyOf } from './usual-waits.ts';

@@ -1,5 +1,5 @@
 /** Keeps the usual waits across a restart, so that a node that starts during a hang can still say who waits for whom. */
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import { type UsualEdge, UsualWaits } from './usual-waits.ts';
 
 /** The edges of one place, such as the host or a container, at which clients wait while all is well. */

@@ -7,7 +7,7 @@
  */
 import { groupBy } from '@starling/contract';
 import { isLoopback, parseInSlices, type TcpSocket, tcpStates } from '../../machine/connections.ts';
-import { known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
+import { known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { Lasting } from './lasting.ts';
 import type { Connection } from './sockets.ts';

@@ -1,8 +1,7 @@
 /** Asks `ss` which end of each TCP connection has sent last, and how long ago. That needs no knowledge of the protocol. */
 import { readOwnInodes } from '../../machine/connections.ts';
-import { known, type Result } from '@starling/telemetry/machine/files';
+import { known, parseTcpCounters, type Result } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
-import { parseTcpCounters } from '@starling/telemetry/machine/proc';
 import { publicUnitName } from '../../machine/unit-names.ts';
 
 export interface Connection {

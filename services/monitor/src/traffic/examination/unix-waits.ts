@@ -4,7 +4,7 @@
  * suspect.
  */
 import type { Scheduler } from '@starling/runtime';
-import type { Result } from '@starling/telemetry/machine/files';
+import type { Result } from '@starling/telemetry/machine';
 import type { UnixListener } from '../../machine/unix-sockets.ts';
 import { type UnixClients, unixPort } from '../common/service-reports.ts';
 import { Lasting } from './lasting.ts';

@@ -3,7 +3,7 @@ import { dayMs } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { openUsualValues, type UsualValue } from '../common/usual-values.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import { workloadUnitOf } from '../../machine/unit-names.ts';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
 import { type PortLoad, usualWaitsKind, waitLimits, type WorkloadWaits } from './record.ts';

@@ -4,8 +4,7 @@
  */
 import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.ts';
-import { reasonOf } from '@starling/telemetry/machine/errors';
-import type { OpenFile } from '@starling/telemetry/machine/host';
+import { type OpenFile, reasonOf } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.ts';
 import { splitIntoSteps } from './late-lines.ts';

@@ -1,7 +1,7 @@
 /** Finds the routers among the services and the containers of a host, and where each router keeps its counts. */
 import { addressesOf, processesIn } from '../../machine/container-names.ts';
 import type { ListedContainer } from '../../machine/engine-api.ts';
-import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
+import { ifUnread, orUnknown } from '@starling/telemetry/machine';
 import { type Machine, scanIntervalMs } from '../../machine/machine.ts';
 import { hasSeparateNetwork } from '../../machine/network-namespaces.ts';
 import { isContainerUnit, serviceNameOf } from '../../machine/unit-names.ts';

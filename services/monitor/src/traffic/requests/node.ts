@@ -18,16 +18,15 @@ import { factsOf } from '@starling/monitor/api';
 import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import { hostScope } from '../../records/entrances/record.ts';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot, type State } from '@starling/telemetry/records';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { checkSettings } from '../../core/policy/check-settings.ts';
-import type { State } from '@starling/telemetry/feature/state';
 import { logSettings } from '../../platform/foreign-text/settings.ts';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.ts';
-import { consumerSettings } from '@starling/telemetry/machine/settings';
+import { consumerSettings } from '@starling/telemetry/machine';
 import { expectationSettings, publishesNames, watchedParts } from '../../machine/settings.ts';
 import { probeSettings } from '../../platform/probes/settings.ts';
 import {

@@ -1,7 +1,7 @@
 /** Finds the pods of the cluster's ingress controllers that run on this machine, and the port of their metrics. */
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature/feature.ts';
-import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot } from '@starling/telemetry/records';
 import type { Cluster } from '../../platform/kubernetes/cluster.ts';
 import { workloadOfPod } from '../../machine/pod-names.ts';
 import { scanIntervalMs } from '../../machine/machine.ts';

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '@starling/contract';
 import { gapReasonOf } from '@starling/monitor/api';
 import { withDeadline } from '@starling/runtime';
-import { noteBlindSpot, notePartialRead, noteRead } from '@starling/telemetry/records/blind-spots';
+import { noteBlindSpot, notePartialRead, noteRead } from '@starling/telemetry/records';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.ts';

@@ -1,5 +1,5 @@
 /** The file in which a node keeps what is usual for each counter of its routers, and its open alarms. */
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { Attribution } from './attribution.ts';
 import type { JudgeMemory } from './counter-judge.ts';
 import type { ServedSpan } from './served-span.ts';

@@ -1,7 +1,7 @@
 /** Offers the requests of each site to Prometheus and to the recorder of series. */
 import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
-import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
+import type { SeriesMetric, SeriesReading } from '@starling/telemetry/records';
 import { sumOf } from '../../records/request-counts.ts';
 import type { CounterJudge } from './counter-judge.ts';
 import { badAnswersOf, type Counts, stepMs } from './counts.ts';

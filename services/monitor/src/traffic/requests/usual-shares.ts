@@ -5,7 +5,7 @@
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { openUsualValues, type UsualValue } from '../common/usual-values.ts';
-import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { type StateDeclaration, stored } from '@starling/telemetry/records';
 import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.ts';
 
 export type UsualShares = UsualValue<CountedRequests['usual'] & Partial<RiseShares>>;

@@ -1,8 +1,8 @@
 /** Evaluates the rules of the policy against the samples of one program. */
 import { type NodeStatus, readFilter, splitMetricId } from '@starling/contract';
 import { type MetricDefinition, type Now, reservedName } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import type { Condition } from '@starling/telemetry/records/conditions';
+import type { Reading } from '@starling/telemetry/feature';
+import type { Condition } from '@starling/telemetry/records';
 import type { Needs } from '../../feature/needs.ts';
 import { type ConditionChanges, ConditionMonitor, definitionOf, type SavedConditions } from '../condition-monitor.ts';
 import { factsOf, namedFactsOf } from '../facts.ts';

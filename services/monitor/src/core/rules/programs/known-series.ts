@@ -1,7 +1,7 @@
 /** Knows which series the programs of the network have, so that a rule for such a series is no rule that matches nothing. */
 import { isProgram } from '@starling/contract';
 import { type MetricDefinition, metricId, type NodeId } from '@starling/gossip';
-import type { KnownNetwork } from '@starling/telemetry/feature/feature';
+import type { KnownNetwork } from '@starling/telemetry/feature';
 
 /** A series counts for this long after its last program, because a rollout may stop all replicas before it starts any. */
 const memoryMs = 3_600_000;

@@ -12,11 +12,17 @@
 import { isProgram, type NodeStatus, type NodeSummary } from '@starling/contract';
 import { type EngineEvent, kinds, type NodeId, type Now, runsMonitor, toHex } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { Reading } from '@starling/telemetry/feature/feature';
-import { decodeStored, type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { isPresent } from '@starling/telemetry/members/find-node';
-import { encodeWithin } from '@starling/telemetry/records/shrinking';
-import { programLabel, type SeriesReading } from '@starling/telemetry/series/series';
+import type { Reading } from '@starling/telemetry/feature';
+import {
+  decodeStored,
+  encodeWithin,
+  isPresent,
+  programLabel,
+  type SeriesReading,
+  type State,
+  type StateDeclaration,
+  stored,
+} from '@starling/telemetry/records';
 import type { FeatureContext } from '../../feature/feature.ts';
 import type { Needs } from '../../feature/needs.ts';
 import { type Adoption, adoptionsOf, closestNode, outranks } from './adoptions.ts';

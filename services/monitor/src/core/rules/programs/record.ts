@@ -1,9 +1,15 @@
 /** The record in which a node lists the programs whose numbers it evaluates, with their conditions (PROTOCOL 4.8). */
 import type { NodeId } from '@starling/gossip/format';
-import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
-import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
+import {
+  codecOf,
+  type Condition,
+  conditionsKind,
+  field,
+  type Field,
+  firstItems,
+  isEmptyList,
+  type RecordKind,
+} from '@starling/telemetry/records';
 import { kindNumbers } from '../../../manifest.ts';
 import { type ConditionFacts, conditionFactsKind } from '../facts.ts';
 import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.ts';

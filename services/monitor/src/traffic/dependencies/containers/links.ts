@@ -3,12 +3,10 @@ import type { NodeId } from '@starling/gossip/format';
 import { kindNumbers } from '../../../manifest.ts';
 import { type GraphSource, type Need, subjectId } from '../../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../../core/findings/finder.ts';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field, firstItems, isEmptyList, type RecordKind } from '@starling/telemetry/records';
 import { containerStatesKind } from '../../../records/container-states.ts';
-import { codecOf, field } from '@starling/telemetry/records/fields';
 import { serviceNameOf } from '../../../machine/unit-names.ts';
 import { portField } from '../../../records/served-ports.ts';
-import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** `interrupted`: one end does not run. `gone`: the server does not run, and no engine has told how it ended. */
 const linkStates = ['working', 'idle', 'failing', 'interrupted', 'gone'] as const;

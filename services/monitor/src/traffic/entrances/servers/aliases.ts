@@ -2,8 +2,7 @@
  * Finds the applications that Apache serves below a path. The packages of Debian and Red Hat declare such an application
  * with a line like `Alias /mediawiki /var/lib/mediawiki`, and leave `/` to a default page that outlives every fault.
  */
-import { ifUnread } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, ifUnread } from '@starling/telemetry/machine';
 import { literalPathOf, shortestPaths } from '../names.ts';
 import type { Alias } from './configuration.ts';
 

@@ -1,7 +1,6 @@
 /** What the readers of web servers return, and how they read the files of a configuration. */
 import { posix } from 'node:path';
-import { orUnknown } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, orUnknown } from '@starling/telemetry/machine';
 import { requestPathOf, splitPattern } from '../names.ts';
 import type { PathAccess } from './access.ts';
 

@@ -1,8 +1,7 @@
 /** Finds the configuration of each web server of the machine, and reads the configuration again when it has changed. */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
-import type { Files } from '@starling/telemetry/machine/files';
+import { type Files, ifUnread, orUnknown } from '@starling/telemetry/machine';
 import { processesIn } from '../../../machine/processes.ts';
 import { readApache } from './apache.ts';
 import { readCaddy } from './caddy.ts';

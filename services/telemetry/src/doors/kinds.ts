@@ -1,0 +1,23 @@
+/** The formats of the history and the signed settings, and the list of kinds. This door runs in a browser. */
+export { longKinds } from '../history/format/long-recap.ts';
+export {
+  decodeRecap,
+  type Incident,
+  type Recap,
+  recapKind,
+  type RecapSeries,
+  recapSteps,
+} from '../history/format/recap.ts';
+export { continueRecap, incrementKind } from '../history/increment.ts';
+export {
+  decodeRevocations,
+  encodeRevocations,
+  mergeRevocations,
+  type Revocation,
+  revocationsIn,
+  revocationsKind,
+  subjectOfRevocation,
+} from '../members/revocations/record.ts';
+export { type SeedList, seedListCodec, seedListLimits, seedsEntryKey, seedsKind } from '../members/seeds/record.ts';
+export { signOutsKind } from '../records/sign-outs.ts';
+export { telemetryKinds } from '../telemetry-kinds.ts';
