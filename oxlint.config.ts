@@ -115,7 +115,7 @@ export default defineConfig({
     },
     {
       files: ['services/{telemetry,monitor}/src/**'],
-      excludeFiles: [...tests, 'services/monitor/src/{api/**,core/findings/quiet.ts}'],
+      excludeFiles: [...tests, 'services/monitor/src/api/**', 'services/monitor/src/core/findings/quiet.ts'],
       rules: { 'starling/quiet-if': 'error' },
     },
     {

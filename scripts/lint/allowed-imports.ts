@@ -68,8 +68,15 @@ export const allowedImports: readonly ImportRule[] = [
   },
   {
     reason: 'A program imports the monitor only in its plug-ins.ts and in its folder monitor/.',
-    guards: ['monitor'],
-    allows: { '*/{plug-ins.ts,monitor}': everything, node: [] },
+    guards: ['monitor', '*/monitor'],
+    allows: {
+      monitor: everything,
+      '*/{plug-ins.ts,monitor}': everything,
+      // These programs and tests do not follow the rule yet.
+      '{gateway,cli,ui,node/api/*.test.ts,telemetry/view/*.test.ts}': everything,
+      [`${packages}/*`]: [],
+    },
+    includesTests: true,
   },
   {
     reason: 'A node with telemetry only must not load the monitor: use import().',

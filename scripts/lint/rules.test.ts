@@ -17,6 +17,8 @@ const wrongImports = [
   ['telemetry/view/view.ts', '@starling/monitor/policy', 'Packages import downwards'],
   ['monitor/host/jobs/a.ts', '../../../../node/src/compose.ts', 'Packages import downwards'],
   ['node/compose.ts', '@starling/monitor/policy', 'only in its plug-ins.ts'],
+  ['node/compose.test.ts', '@starling/monitor/policy', 'only in its plug-ins.ts'],
+  ['node/run.ts', './monitor/a.ts', 'only in its plug-ins.ts'],
   ['node/plug-ins.ts', '@starling/monitor/policy', 'must not load the monitor'],
   ['gossip/state/a.ts', 'node:crypto', 'nothing but themselves'],
   ['runtime/basics/a.ts', '../log.ts', 'nothing but themselves'],
@@ -69,6 +71,8 @@ const wrongCode = [
 const rightCode = [
   ['monitor/host/jobs/right.ts', "import './record.ts'; import '../common/a.ts'; import '../../core/feature.ts';"],
   ['monitor/machine/right.ts', "import 'node:fs'; Date.now();"],
+  ['monitor/api/schemas/right.ts', 'export const properties = { isQuiet: {} };'],
+  ['cli/plug-ins.ts', "import './monitor/a.ts';"],
   ['gossip/format/right.ts', 'Date.UTC(2000);'],
   ['runtime/right.test.ts', "import '@starling/network';"],
 ] as const;
