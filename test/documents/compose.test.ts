@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { composeOwners, editorFolders } from '../../services/cli/src/compose/permissions.ts';
+import { composeOwners } from '../../services/cli/src/compose/permissions.ts';
+import { editorFolders } from '../../services/cli/src/monitor/compose/editor-files.ts';
 import { enginePaths } from '../../services/monitor/src/machine/engine-api.ts';
 
 const compose = readFileSync(join(import.meta.dirname, '..', '..', 'compose.yaml'), 'utf8');

@@ -3,11 +3,13 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import * as commands from '../../services/cli/src/commands/index.ts';
+import { loadAllCommands } from '../../services/cli/src/all-commands.ts';
 import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.ts';
 import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
 import { anchorsOf, documents, filesIn, root, skippedFolders, textOf } from './pages.ts';
 import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.ts';
+
+const commands = await loadAllCommands();
 
 const all = documents.map((document) => ({ document, text: textOf(document) }));
 
@@ -107,7 +109,7 @@ describe('all documents', () => {
   });
 
   it('name existing commands of starling', () => {
-    const names = ['help', ...Object.values(commands).map(({ name }) => name)];
+    const names = ['help', ...commands.map(({ name }) => name)];
     expect(
       named(/(?:npx |`|^ {4}|bin\/)starling ([a-z]+(?:-[a-z]+)*)/gm).filter(({ name }) => !names.includes(name)),
     ).toEqual([]);

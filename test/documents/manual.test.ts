@@ -2,9 +2,11 @@
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../services/cli/src/command.ts';
-import * as commands from '../../services/cli/src/commands/index.ts';
+import { loadAllCommands } from '../../services/cli/src/all-commands.ts';
 import { runCommandLine } from '../../services/cli/src/parser.ts';
 import { anchorsOf, documents, filesIn, textOf } from './pages.ts';
+
+const commands = await loadAllCommands();
 
 const pages = documents.filter((document) => document.startsWith('docs/'));
 const taskPages = pages.filter((page) => /^docs\/(?:start|network|detect|alert|investigate|operate)\//.test(page));
@@ -57,7 +59,7 @@ describe('the commands of the manual', () => {
       line.matchAll(/"(.*?)"|'(.*?)'|\S+/g),
       ([word, double, single]) => double ?? single ?? word,
     );
-    await expect(runCommandLine(Object.values(commands).map(withoutEffect), args)).resolves.toBe(0);
+    await expect(runCommandLine(commands.map(withoutEffect), args)).resolves.toBe(0);
   });
 });
 

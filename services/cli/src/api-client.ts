@@ -1,34 +1,34 @@
 /** Asks a node by the operation ids of the API, which decide the path, the method and the type of the answer. */
-import { randomUUID } from 'node:crypto';
-import type { RouteNames } from '@starling/contract';
-import { type MonitorAnswers, monitorRoutes } from '@starling/monitor/api';
-import { fetchFrom, gatewayUrl, UnconfirmedError } from './gateway-client.ts';
-import { UsageError } from './usage.ts';
+import { type Answers, type ApiRoute, apiRoutes, type RouteNames, type Schema } from '@starling/contract';
+import { fetchFrom, gatewayUrl } from './gateway-client.ts';
 
-type OperationId = keyof typeof monitorRoutes;
-type Query<Id extends OperationId> = {
-  readonly [Name in RouteNames<(typeof monitorRoutes)[Id], 'query'>]?: string | undefined;
-};
+export type Query<Route> = { readonly [Name in RouteNames<Route, 'query'>]?: string | undefined };
+type OperationId = keyof typeof apiRoutes;
+type AskedRoute = Pick<ApiRoute, 'method' | 'path'> & { readonly response: Schema };
+type ClientClass<Client> = new (url: string, target?: string) => Client;
+type TargetFlags = Partial<Record<'url' | 'dir' | 'from', string | undefined>>;
 
+/** Knows the routes of the telemetry network. A plug-in's subclass has further routes. */
 export class ApiClient {
   /** A result of `gatewayUrl`. */
   readonly url: string;
   /** The node that answers; undefined for the gateway's designated node. */
-  readonly #target: string | undefined;
+  readonly target: string | undefined;
+  protected readonly routes: Readonly<Record<string, AskedRoute>> = apiRoutes;
 
   constructor(url: string, target?: string) {
     this.url = url;
-    this.#target = target;
+    this.target = target;
   }
 
   /** Takes the values of `queryFlags`. */
-  static async open(flags: Partial<Record<'url' | 'dir' | 'from', string | undefined>>): Promise<ApiClient> {
-    return new ApiClient(await gatewayUrl(flags.url, flags.dir), flags.from);
+  static async open<Client>(this: ClientClass<Client>, flags: TargetFlags): Promise<Client> {
+    return new this(await gatewayUrl(flags.url, flags.dir), flags.from);
   }
 
   /** Takes the values of `gatewayFlags` and `operatorFlags`. */
-  static async openAsOperator(flags: Partial<Record<'url' | 'dir' | 'from', string | undefined>>): Promise<ApiClient> {
-    return new ApiClient(await gatewayUrl(flags.url, undefined, flags.dir), flags.from);
+  static async openAsOperator<Client>(this: ClientClass<Client>, flags: TargetFlags): Promise<Client> {
+    return new this(await gatewayUrl(flags.url, undefined, flags.dir), flags.from);
   }
 
   /**
@@ -37,43 +37,21 @@ export class ApiClient {
    */
   ask<Id extends OperationId>(
     operationId: Id,
-    query: Query<Id> = {},
+    query: Query<(typeof apiRoutes)[Id]> = {},
     id = '',
     kind = '',
-  ): Promise<NoInfer<MonitorAnswers[Id]>> {
-    return this.#send<MonitorAnswers[Id]>(operationId, query, id, kind);
+  ): Promise<NoInfer<Answers[Id]>> {
+    return this.send<Answers[Id]>(operationId, query, id, kind);
   }
 
-  /**
-   * Sends a request that adds an item, for a command with `requestIdFlag`. If the item is not confirmed, the error says how
-   * to repeat the command without adding a second item.
-   * @throws CommandError
-   */
-  add<Id extends 'addSilence' | 'addMark' | 'addIncidentNote'>(
-    operationId: Id,
-    query: Query<Id>,
-    requestId: string = randomUUID(),
-    id = '',
-  ): Promise<NoInfer<MonitorAnswers[Id]>> {
-    if (!/^[\w.:/-]{1,255}$/.test(requestId))
-      throw new UsageError('--request-id takes up to 255 letters, digits and the signs . : / - _');
-    const answer = this.#send<unknown>(operationId, query, id, '', requestId).catch((error: unknown) => {
-      if (!(error instanceof UnconfirmedError)) throw error;
-      throw new UnconfirmedError(
-        `${error.message}\nTo repeat the command without a second effect, add --request-id ${requestId}`,
-      );
-    });
-    return answer as never;
-  }
-
-  #send<Answer>(
-    operationId: OperationId,
+  protected send<Answer>(
+    operationId: string,
     query: Readonly<Record<string, string | undefined>>,
     id: string,
     kind: string,
     requestId?: string,
   ): Promise<Answer> {
-    const { method, path, response } = monitorRoutes[operationId];
+    const { method, path, response } = this.routes[operationId] as AskedRoute;
     const search = this.search(query);
     return fetchFrom(
       this.url,
@@ -87,7 +65,7 @@ export class ApiClient {
   /** Returns the query string that selects the node that answers, with the given fields. */
   search(query: Readonly<Record<string, string | undefined>> = {}): string {
     const fields = new URLSearchParams();
-    for (const [name, value] of Object.entries({ target: this.#target, ...query }))
+    for (const [name, value] of Object.entries({ target: this.target, ...query }))
       if (value !== undefined) fields.set(name, value);
     return fields.size === 0 ? '' : `?${fields.toString()}`;
   }

@@ -51,6 +51,8 @@ export interface Command<A extends Arguments = Arguments, F extends Flags = Flag
   readonly name: string;
   /** An `Unlisted` command is a subcommand, or a step of compose.yaml. The overview of the help omits it. */
   readonly group: (typeof commandGroups)[number] | 'Unlisted';
+  /** The place in its group, by how often people need the command. Commands without a rank follow, by name. */
+  readonly rank?: number;
   /** One line for the list of commands, in lower case and without a full stop. */
   readonly summary: string;
   /** Sentences that follow the summary in the help of this command. */

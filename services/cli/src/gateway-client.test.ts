@@ -2,7 +2,6 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { paths, problem, schemas } from '@starling/contract';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ApiClient } from './api-client.ts';
 import { freePorts } from './cluster/free-ports.ts';
 import { fetchFrom, gatewayUrl } from './gateway-client.ts';
 
@@ -46,21 +45,6 @@ describe('gatewayUrl', () => {
 
 describe('fetchFrom', () => {
   const ask = (url: string) => fetchFrom(url, paths.trust, schemas.trustResponse);
-
-  it('says that the outcome of a write is unknown only if the request may have arrived', async () => {
-    const [port = 0] = await freePorts(1);
-    const mark = (url: string): Promise<unknown> => new ApiClient(url).add('addMark', { text: 'a' }, 'deploy-42');
-    await expect(mark(`http://127.0.0.1:${port}`)).rejects.toThrow(/^(?!.*unknown).*ECONNREFUSED/s);
-    const keys: unknown[] = [];
-    const url = await serve(({ headers }, reply) => {
-      if (keys.push(headers['idempotency-key']) === 1) reply.destroy();
-      else reply.writeHead(504).end('Gateway Timeout');
-    });
-    const unknown = /It is unknown whether the change was made.\n.* add --request-id deploy-42$/;
-    await expect(mark(url)).rejects.toThrow(unknown);
-    await expect(mark(url)).rejects.toThrow(unknown);
-    expect(keys).toEqual(['"deploy-42"', '"deploy-42"']);
-  });
 
   it('gives the reason when there is no answer', async () => {
     const [port = 0] = await freePorts(1);

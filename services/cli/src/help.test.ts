@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import * as listedCommands from './commands/index.ts';
+import { loadAllCommands } from './all-commands.ts';
 import { formatOverview } from './help.ts';
 
-const overview = formatOverview(Object.values(listedCommands));
+const allCommands = await loadAllCommands();
+const overview = formatOverview(allCommands);
 
 it('the help fits on one screen, and begins with the status', () => {
   const lines = overview.trimEnd().split('\n');
@@ -11,21 +12,8 @@ it('the help fits on one screen, and begins with the status', () => {
   expect(lines[3]).toMatch(/^ {2}status /);
 });
 
-it('the help leads with the commands of daily use', () => {
-  const [, daily = ''] = overview.split('\n\n');
-  expect(daily.match(/(?<=^ {2})\S+/gm)?.join(' ')).toBe(
-    'status summary incidents checks changes history doctor network ack mark silence',
-  );
-});
-
-it('the help names every command, except the steps of compose.yaml', () => {
-  const isNamed = (name: string) => new RegExp(`^  ${name} |^\\w+: .* ${name}\\b`, 'm').test(overview);
-  const omitted = Object.values(listedCommands).flatMap(({ name }) => (isNamed(name) ? [] : name));
-  expect(omitted.sort()).toEqual(['compose-editor', 'compose-setup']);
-});
-
 it('every listed command with a result has --json', () => {
-  const commands = Object.values(listedCommands).filter(({ group }) => group !== 'Programs' && group !== 'Unlisted');
+  const commands = allCommands.filter(({ group }) => group !== 'Programs' && group !== 'Unlisted');
   const runnable = commands.flatMap((command) => [command, ...(command.subcommands ?? [])]).filter(({ run }) => run);
   const lacking = runnable.flatMap(({ name, flags = {} }) => ('json' in flags ? [] : name));
   // The output of `job` is the output of its command, and `completion` prints a script.

@@ -2,28 +2,9 @@
 import { type Command, commandGroups } from './command.ts';
 import { commandName } from './installation.ts';
 
-/** The order in which people reach for the commands of a group. Other commands follow in the order of their names. */
-const leadingCommands = [
-  'status',
-  'summary',
-  'incidents',
-  'checks',
-  'changes',
-  'history',
-  'doctor',
-  'network',
-  'apply',
-  'policy',
-  'init',
-  'invite',
-  'join',
-  'demo',
-];
-
 /** Returns the commands that the help lists, by group. */
 export function inHelpOrder(commands: readonly Command[]): Command[] {
-  const rankOf = ({ name }: Command): number =>
-    leadingCommands.includes(name) ? leadingCommands.indexOf(name) : leadingCommands.length;
+  const rankOf = ({ rank = Number.MAX_SAFE_INTEGER }: Command): number => rank;
   const sorted = [...commands].sort((a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name));
   return commandGroups.flatMap((group) => sorted.filter((command) => command.group === group));
 }

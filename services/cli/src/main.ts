@@ -6,18 +6,17 @@ import { isFileError } from './files.ts';
 import { looksLikeInvitation } from './hosts/invitation.ts';
 import { commandName } from './installation.ts';
 import { runCommandLine } from './parser.ts';
+import { plugIns } from './plug-ins.ts';
 import { withoutLogins } from './proxy-login.ts';
 import { CommandError, commandExitCodes, UsageError } from './usage.ts';
 
 export async function main(args: readonly string[]): Promise<number> {
-  // A job runs whatever its limits are.
-  if (args[0] !== 'job') requireOpenFiles(256, 1);
+  const wrapper = plugIns.map(({ wrappers }) => wrappers.get(args[0] ?? '')).find((found) => found !== undefined);
+  if (wrapper === undefined) requireOpenFiles(256, 1);
   // The servers handle errors of their log themselves.
   if (args[0] !== 'node' && args[0] !== 'gateway') ignoreClosedPipes();
-  if (args[0] === 'job') {
-    const exitCode = await (await import('./monitor/jobs/watched-job.ts')).watchJob(args.slice(1), process.env);
-    if (exitCode !== null) return exitCode;
-  }
+  const exitCode = (await wrapper?.(args.slice(1))) ?? null;
+  if (exitCode !== null) return exitCode;
   const all = await loadCommands(args[0]);
   if (args[0] === 'completion' && args[2] === '--') {
     process.stdout.write(
@@ -64,5 +63,5 @@ function handleOutputError(error: NodeJS.ErrnoException): void {
 async function loadCommands(name: string | undefined): Promise<Command[]> {
   if (name === 'node') return [(await import('./commands/node.ts')).nodeCommand];
   if (name === 'gateway') return [(await import('./commands/gateway.ts')).gateway];
-  return Object.values(await import('./commands/index.ts'));
+  return (await import('./all-commands.ts')).loadAllCommands();
 }

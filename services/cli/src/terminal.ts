@@ -1,27 +1,7 @@
-/** Output for people. A pipe or a file gets no colours, and gets times in UTC, so that scripts see one form. */
+/** Output for people. A pipe or a file gets times in UTC, so that scripts see one form. */
 import { printableJson, timeOf as utcTimeOf } from '@starling/contract';
 
 export const jsonFlag = { json: { help: 'print JSON' } } as const;
-
-const [red, green, yellow, dim] = [31, 32, 33, 2];
-const colourOfWord: Readonly<Record<string, number>> = {
-  critical: red,
-  down: red,
-  warning: yellow,
-  partial: yellow,
-  slow: yellow,
-  unreliable: yellow,
-  unknown: yellow,
-  up: green,
-  note: dim,
-};
-
-/** Colours the text by a severity or a verdict. `hasColors` respects NO_COLOR and TERM=dumb. */
-export function coloured(word: string, text: string = word): string {
-  const colour = colourOfWord[word];
-  const hasColours = process.stdout.isTTY && process.stdout.hasColors();
-  return hasColours && colour !== undefined ? `\u001b[${colour}m${text}\u001b[0m` : text;
-}
 
 /** Returns a time such as `15:22 UTC+1`, which `--since` reads too. The date is added if it is not the date of `now`. */
 export function timeOf(iso: string, now: string): string {

@@ -1,7 +1,7 @@
 /** The commands as doors, from the table of `starling`. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import * as table from '../../../services/cli/src/commands/index.ts';
+import { loadAllCommands } from '../../../services/cli/src/all-commands.ts';
 import { root } from '../../../scripts/setup.ts';
 import { readProc } from '../proc.mjs';
 
@@ -54,7 +54,7 @@ function withSubcommands(command, prefix = '') {
   return [{ ...command, name }, ...(command.subcommands ?? []).flatMap((below) => withSubcommands(below, `${name} `))];
 }
 
-const commands = Object.values(table).flatMap((command) => withSubcommands(command));
+const commands = (await loadAllCommands()).flatMap((command) => withSubcommands(command));
 const asksNode = ({ flags }) => flags?.url !== undefined;
 
 /** Returns the commands for which the benchmark lacks the arguments. */

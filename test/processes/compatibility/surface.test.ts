@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { problems } from '@starling/contract';
 import { monitorSchemas } from '@starling/monitor/api';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import * as commands from '../../../services/cli/src/commands/index.ts';
+import { loadAllCommands } from '../../../services/cli/src/all-commands.ts';
 import { exitCodes } from '../../../services/network/src/errors.ts';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.ts';
 import { runInProcess } from '../../support/command-in-process.ts';
@@ -89,7 +89,7 @@ async function commandLine(path: readonly string[] = [], helpAbove = ''): Promis
   // An argument with fixed values, as in `notify test`, has the help of its command.
   if (stdout === helpAbove) return entries;
   // The help of the program omits the steps of compose.yaml.
-  const below = path.length === 0 ? Object.values(commands).map(({ name }) => name) : commandsOf(stdout);
+  const below = path.length === 0 ? (await loadAllCommands()).map(({ name }) => name) : commandsOf(stdout);
   for (const command of below) entries.push(...(await commandLine([...path, command], stdout)));
   return entries;
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
 import { type Policy, readPolicy } from '@starling/monitor/policy';
 import { expect, it, onTestFinished } from 'vitest';
-import { ApiClient } from '../../../services/cli/src/api-client.ts';
+import { MonitorClient } from '../../../services/cli/src/monitor/monitor-client.ts';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { HostFolder } from '../../../services/cli/src/hosts/host-folder.ts';
 import { checkInvitation, installInvitation } from '../../../services/cli/src/hosts/install.ts';
@@ -70,7 +70,7 @@ it('a node with an expired certificate starts, tells an outage, answers only its
     rmSync(scratch, { recursive: true, force: true });
   });
 
-  const node = new ApiClient(host.path);
+  const node = new MonitorClient(host.path);
   const { asOf } = await eventually('the node answers', () => node.ask('getPolicy').catch(() => null), deadlineMs, 500);
   const text = `checks: { shop: { url: "http://127.0.0.1:${web}/shop", every: 5s } }\n`;
   const policy = ((await readPolicy(text)) as { value: Policy }).value;
@@ -79,7 +79,9 @@ it('a node with an expired certificate starts, tells an outage, answers only its
   await untilMessage(/shop is down/);
   expect(await starling('status --dir web-1')).toContain('has expired');
   writeFileSync(other.overridesFile, `STARLING_API_LISTEN=127.0.0.1:${api}\n`);
-  await expect(new ApiClient(other.path).ask('getPolicy')).rejects.toThrow('not the present certificate of this host');
+  await expect(new MonitorClient(other.path).ask('getPolicy')).rejects.toThrow(
+    'not the present certificate of this host',
+  );
   expect(await statusFor(other, api)).toBe(403);
 
   const fingerprint = /--new-root (\w+)/.exec(await starling('replace-root --dir operator --hosts web-1'))?.[1];

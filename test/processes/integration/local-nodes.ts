@@ -9,6 +9,7 @@ import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { gatewayName, LocalCluster } from '../../../services/cli/src/cluster/local-cluster.ts';
 import type { ServiceProcess } from '../../../services/cli/src/cluster/service-process.ts';
 import { type ClusterPaths, clusterPaths } from '../../../services/cli/src/cluster/cluster-paths.ts';
+import { MonitorScenario } from '../../../services/cli/src/monitor/demo/monitor-scenario.ts';
 import type { IssuedLeaf } from '../../support/authority.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -43,7 +44,7 @@ export class LocalNodes {
     const places = clusterPaths(folder);
     const [port = 0] = await freePorts(1);
     const opened = await LocalCluster.open(
-      { nodes, ratio, port, seed: 7, sampleInterval: '1s', rules, notify: '' },
+      { nodes, ratio, port, seed: 7, sampleInterval: '1s', scenario: new MonitorScenario({ rules, notify: '' }) },
       places,
       () => undefined,
     );

@@ -17,14 +17,9 @@ export function clusterPaths(
     control: join(state, 'control.sock'),
     /** Targets that were added after the start; the gateway reads this file repeatedly. */
     targets: join(state, 'targets'),
-    demoPolicy: join(state, 'policy.yaml'),
     nodeProgram: join(packageRoot, 'services', 'node', 'dist', 'bundle.js'),
     gatewayProgram: join(packageRoot, 'services', 'gateway', 'dist', 'bundle.js'),
-    shopProgram: join(packageRoot, 'services', 'cli', 'bin', 'shop-service.mjs'),
     logOf: (name: string) => join(state, 'logs', `${name}.log`),
-    /** A service of the shop reads the fault that it shall show from this file. */
-    faultOf: (name: string) => join(state, `${name}.fault`),
-    accessLog: join(state, 'shop-access.log'),
     dataOf: (name: string) => join(state, 'nodes', name),
     /** Users put text files with their own metrics here. */
     metricsOf: (name: string) => join(state, 'metrics', name),

@@ -10,13 +10,12 @@ import {
 } from '@starling/contract';
 import { requestGateway } from '../gateway-client.ts';
 import { commandExitCodes } from '../usage.ts';
-import { type ClusterPaths, clusterPaths } from './cluster-paths.ts';
+import { clusterPaths } from './cluster-paths.ts';
 import { requireNoCluster, serveControl } from './control.ts';
 import { type ClusterOptions, LocalCluster } from './local-cluster.ts';
 import { executeCommand } from './run-control.ts';
 import { describeInvitation, describeWelcome } from './screens.ts';
 import { waitForSpareCpu } from './spare-cpu.ts';
-import { openTerminalReceiver } from '../monitor/demo/terminal-receiver.ts';
 
 export const maxInitialNodes = 100;
 /** The cluster stops if all its nodes end in this way, because no command can repair their settings. */
@@ -37,15 +36,6 @@ const signalExitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 export async function runCluster(options: ClusterOptions): Promise<number> {
   const paths = clusterPaths();
   await requireNoCluster(paths.control);
-  const terminal = await openTerminalReceiver((lines) => print(`\n${lines.join('\n')}`));
-  try {
-    return await runUntilStopped({ ...options, terminalAddress: terminal.address }, paths);
-  } finally {
-    terminal.close();
-  }
-}
-
-async function runUntilStopped(options: ClusterOptions, paths: ClusterPaths): Promise<number> {
   const stopping = new AbortController();
   const shownReasons = new Set(['']);
   let exitCode: number = commandExitCodes.done;
@@ -129,12 +119,13 @@ async function warmUpApis(cluster: LocalCluster, signal: AbortSignal): Promise<v
 async function guideUser(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
   await waitForAllNodes(cluster, signal);
   if (!signal.aborted) await warmUpApis(cluster, signal);
-  if (!signal.aborted) print(describeWelcome(cluster.url, cluster.shop));
+  const { options, url } = cluster;
+  if (!signal.aborted) print(options.scenario.describeWelcome?.(url) ?? describeWelcome(url));
   await pollStatus(cluster, signal, hasLearned);
-  if (!signal.aborted) print(describeInvitation(cluster.shop, `node-${cluster.options.nodes}`));
+  if (!signal.aborted) print(describeInvitation(cluster.suggestFaults()));
 }
 
-/** The node that answers has started together with the nodes of the shop. The hint of the web UI waits for the same time. */
+/** The node that answers has started together with the other first nodes. The hint of the web UI waits for the same time. */
 function hasLearned(status: NodesResponse | null): boolean {
   const answering = status?.nodes.find(({ id }) => id === status.asOf.node);
   return (answering?.stateSinceSeconds ?? 0) >= learningSeconds;

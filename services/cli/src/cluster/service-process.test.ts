@@ -51,7 +51,8 @@ describe('ServiceProcess', () => {
     const cluster = {
       url: 'http://127.0.0.1:1',
       nodes: () => [member],
-      shop: [],
+      options: { scenario: {} },
+      serviceNames: () => [],
       member: () => member,
     } as unknown as LocalCluster;
     await member.start();

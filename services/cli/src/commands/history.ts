@@ -24,6 +24,7 @@ const defaultMetric = 'system.cpu.utilization';
 export const history = defineCommand({
   name: 'history',
   group: 'Every day',
+  rank: 6,
   summary: 'show past metrics or events, also of missing nodes',
   details:
     'With a node, it shows the metrics of that node. Without, it shows one metric of all nodes. With --by or --filter, the machines are asked for their own series, which cover a year of each service, site and custom metric.',

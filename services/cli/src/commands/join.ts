@@ -4,7 +4,7 @@ import { text as readAll } from 'node:stream/consumers';
 import { listOf } from '@starling/contract';
 import { decodeForeignText, readBoolean } from '@starling/runtime';
 import { ApiClient } from '../api-client.ts';
-import { defineCommand } from '../command.ts';
+import { type Command, defineCommand } from '../command.ts';
 import { isFileError } from '../files.ts';
 import { ownAddresses } from '../hosts/addresses.ts';
 import { applyHostChange, parseHostChange } from '../hosts/host-change.ts';
@@ -12,7 +12,7 @@ import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host
 import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.ts';
 import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.ts';
 import { openPortOf, pageUrlOf } from '../hosts/page-address.ts';
-import { applyRootStep, operatorKeysOf, parseRootStep } from '../hosts/root-steps.ts';
+import { applyRootStep, operatorKeysOf, parseRootStep, type PolicyState, type RootStep } from '../hosts/root-steps.ts';
 import { installedWords } from '../hosts/ssh.ts';
 import {
   allowLogs,
@@ -35,56 +35,73 @@ const installed = { state: 'installed', peers: [] } as const;
 const oldKeysNotice =
   'This host keeps its old operator keys, so that the policy stays in force. To remove them, apply the policy from the new folder, and invite this host again.';
 
-export const joinCommand = defineCommand({
-  name: 'join',
-  group: 'Machines',
-  summary: 'install an invitation on this host, start the node, and wait for a peer',
-  details:
-    'It can be repeated, and keeps the identity and your own settings. The exit code is 3 if the node runs without a peer.',
-  examples: ['join web-3.invitation --labels zone=a', 'join - --dir ./web-3'],
-  arguments: { file: { help: 'the file with the invitation, or "-" for standard input' } },
-  flags: {
-    labels: { value: 'labels', list: true, help: 'labels of this host, such as zone=a,rack=7' },
-    dir: { value: 'folder', help: 'only write the files, into this folder; needs neither root nor systemd' },
-    'make-keys': { value: 'programs', help: 'only make the keys of node or node,gateway, as "invite --ssh" requests' },
-    update: { help: 'only change the settings that "receivers", "page" or "sign-out" sends on standard input' },
-    'new-root': {
-      value: 'fingerprint',
-      help: 'trust the root of the invitation in place of the present roots; "replace-root" prints its fingerprint',
+/** What a plug-in adds to `join`. */
+export interface JoinHooks {
+  /** Returns whether the node understands the receivers of `--update`. */
+  readonly canNotify: (receivers: string) => boolean;
+  /** Runs in each step of `--root-step`, before any file changes. */
+  readonly updatePolicy: (host: HostFolder, step: RootStep) => Promise<PolicyState>;
+}
+
+export const join = joinCommand();
+
+export function joinCommand(hooks?: JoinHooks): Command {
+  return defineCommand({
+    name: 'join',
+    group: 'Machines',
+    rank: 3,
+    summary: 'install an invitation on this host, start the node, and wait for a peer',
+    details:
+      'It can be repeated, and keeps the identity and your own settings. The exit code is 3 if the node runs without a peer.',
+    examples: ['join web-3.invitation --labels zone=a', 'join - --dir ./web-3'],
+    arguments: { file: { help: 'the file with the invitation, or "-" for standard input' } },
+    flags: {
+      labels: { value: 'labels', list: true, help: 'labels of this host, such as zone=a,rack=7' },
+      dir: { value: 'folder', help: 'only write the files, into this folder; needs neither root nor systemd' },
+      'make-keys': {
+        value: 'programs',
+        help: 'only make the keys of node or node,gateway, as "invite --ssh" requests',
+      },
+      update: { help: 'only change the settings that "receivers", "page" or "sign-out" sends on standard input' },
+      'new-root': {
+        value: 'fingerprint',
+        help: 'trust the root of the invitation in place of the present roots; "replace-root" prints its fingerprint',
+      },
+      'root-step': { help: 'only take the step that "replace-root" sends on standard input' },
+      ...jsonFlag,
     },
-    'root-step': { help: 'only take the step that "replace-root" sends on standard input' },
-    ...jsonFlag,
-  },
-  async run({
-    file,
-    labels,
-    dir,
-    'make-keys': programs,
-    update,
-    'new-root': newRoot,
-    'root-step': isRootStep,
-    json,
-  }): Promise<number> {
-    const host = new HostFolder(dir);
-    if (isRootStep) return takeRootStep(host, dir === undefined);
-    if (update) return updateSettings(host, dir === undefined, json);
-    if (programs !== undefined && json) throw new UsageError('Choose either --json or --make-keys.');
-    if (programs !== undefined) return printNewKeys(host, programs, dir === undefined);
-    if (file === undefined) throw new UsageError('join needs the file with the invitation, or "-" for standard input.');
-    const error = typedLabelsError(labels ?? '');
-    if (error !== null) throw new UsageError(`--labels: ${error}.`);
-    const given = await readInvitation(file);
-    if (dir === undefined) requireSystemd('join');
-    const invitation = checkInvitation(host, { ...given, labels: labels ?? given.labels }, Date.now(), newRoot);
-    const print = linePrinter(json);
-    if (!invitation.operatorKeys.every((key) => given.operatorKeys.includes(key))) print(oldKeysNotice);
-    if (dir !== undefined) joinFolder(host, invitation, dir, print);
-    const { state, peers } = dir === undefined ? await joinSystem(host, invitation, print) : installed;
-    const tokenFile = host.has('gateway') ? host.tokenFile : null;
-    printResult(json, { name: invitation.name, folder: host.path, state, peers, tokenFile }, '');
-    return state === 'no-peer' ? commandExitCodes.unhealthy : commandExitCodes.done;
-  },
-});
+    async run({
+      file,
+      labels,
+      dir,
+      'make-keys': programs,
+      update,
+      'new-root': newRoot,
+      'root-step': isRootStep,
+      json,
+    }): Promise<number> {
+      const host = new HostFolder(dir);
+      if (isRootStep) return takeRootStep(host, dir === undefined, hooks);
+      if (update) return updateSettings(host, dir === undefined, json, hooks);
+      if (programs !== undefined && json) throw new UsageError('Choose either --json or --make-keys.');
+      if (programs !== undefined) return printNewKeys(host, programs, dir === undefined);
+      if (file === undefined)
+        throw new UsageError('join needs the file with the invitation, or "-" for standard input.');
+      const error = typedLabelsError(labels ?? '');
+      if (error !== null) throw new UsageError(`--labels: ${error}.`);
+      const given = await readInvitation(file);
+      if (dir === undefined) requireSystemd('join');
+      const invitation = checkInvitation(host, { ...given, labels: labels ?? given.labels }, Date.now(), newRoot);
+      const print = linePrinter(json);
+      if (!invitation.operatorKeys.every((key) => given.operatorKeys.includes(key))) print(oldKeysNotice);
+      if (dir !== undefined) joinFolder(host, invitation, dir, print);
+      const { state, peers } = dir === undefined ? await joinSystem(host, invitation, print) : installed;
+      const tokenFile = host.has('gateway') ? host.tokenFile : null;
+      printResult(json, { name: invitation.name, folder: host.path, state, peers, tokenFile }, '');
+      return state === 'no-peer' ? commandExitCodes.unhealthy : commandExitCodes.done;
+    },
+  });
+}
 
 function joinFolder(host: HostFolder, invitation: CheckedInvitation, dir: string, print: Print): void {
   const hadJoined = host.has('node');
@@ -127,8 +144,13 @@ async function joinSystem(host: HostFolder, invitation: CheckedInvitation, print
   return connection;
 }
 
-async function updateSettings(host: HostFolder, isSystem: boolean, isJson: boolean): Promise<number> {
-  const change = parseHostChange(await readAll(process.stdin));
+async function updateSettings(
+  host: HostFolder,
+  isSystem: boolean,
+  isJson: boolean,
+  hooks?: JoinHooks,
+): Promise<number> {
+  const change = parseHostChange(await readAll(process.stdin), hooks?.canNotify);
   if (isSystem) requireSystemd('join');
   const changed = applyHostChange(host, change);
   if (isSystem) for (const program of changed) startUnit(program, true);
@@ -139,11 +161,16 @@ async function updateSettings(host: HostFolder, isSystem: boolean, isJson: boole
   return commandExitCodes.done;
 }
 
-async function takeRootStep(host: HostFolder, isSystem: boolean): Promise<number> {
+async function takeRootStep(host: HostFolder, isSystem: boolean, hooks?: JoinHooks): Promise<number> {
   const step = parseRootStep(await readAll(process.stdin));
   if (isSystem) requireSystemd('join');
   const keysBefore = operatorKeysOf(host).join();
-  const report = await applyRootStep(host, step, new ApiClient(host.path));
+  const report = await applyRootStep(
+    host,
+    step,
+    new ApiClient(host.path),
+    hooks && (() => hooks.updatePolicy(host, step)),
+  );
   if (isSystem && report.operatorKeys.join() !== keysBefore) {
     startUnit('node', true);
     await waitForStart(host, () => checkUnit('node'), linePrinter(true));

@@ -3,11 +3,10 @@ import { existsSync, lstatSync, readdirSync, renameSync, rmdirSync, rmSync, writ
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiClient } from '../api-client.ts';
-import { defineCommand } from '../command.ts';
+import { type Command, defineCommand } from '../command.ts';
 import { confirm } from '../confirm.ts';
 import { isFileError } from '../files.ts';
 import { HostFolder, systemDataFolder } from '../hosts/host-folder.ts';
-import { describeCostOfLeaving, fetchSenders } from '../monitor/hosts/senders.ts';
 import { removeUnit, requireSystemd } from '../hosts/systemd.ts';
 import { jsonFlag, printResult } from '../terminal.ts';
 import { CommandError, commandExitCodes } from '../usage.ts';
@@ -15,50 +14,48 @@ import { CommandError, commandExitCodes } from '../usage.ts';
 const stepMs = 10_000;
 const pollMs = 100;
 
-export const leave = defineCommand({
-  name: 'leave',
-  group: 'Machines',
-  summary: 'take this host out of the network for good',
-  details:
-    'It says farewell to the other nodes, stops node and gateway, and deletes their certificates, the identity and the history. It revokes nothing. If the network needs the host as a sender of notifications, the command says so, and asks for confirmation at a terminal. For a host that is already dead, use "forget".',
-  flags: { dir: { value: 'folder', help: 'the folder of "join --dir"' }, ...jsonFlag },
-  async run({ dir, json }): Promise<number> {
-    const host = new HostFolder(dir);
-    if (dir === undefined) requireSystemd('leave');
-    const { STARLING_NAME: name = 'This host', STARLING_DATA_DIR: dataDir = '' } = host.runningSettings();
-    if (!host.has('node'))
-      throw new CommandError(`This host has not joined: ${host.settingsFile('node')} does not exist.`);
-    const answer = await new ApiClient(host.path).ask('listPeers').catch(() => null);
-    const cost = await findCost(host, name, (answer?.peers.length ?? 1) > 0);
-    if (cost !== null) {
-      process.stderr.write(`${cost}\n`);
-      await confirm('Leave now?');
-    }
-    const isRetired = await requestRetirement(dataDir);
-    if (dir === undefined) for (const program of ['gateway', 'node'] as const) removeUnit(program);
-    // The node writes its files once more while it stops.
-    if (!(await waitUntil(() => !isLocked(dataDir))) && answer !== null)
-      throw new CommandError('The node is still running. Stop it, and run this command again.');
-    removeFiles(host, dataDir);
-    const isAnnounced = isRetired && (answer?.peers.length ?? 0) > 0;
-    printResult(
-      json,
-      { name, isAnnounced },
-      isAnnounced
-        ? `${name} has left, and the other nodes no longer expect it.\n`
-        : `${name} has left, but may have reached no other node. If they miss it, run on one of them: starling forget ${name}\n`,
-    );
-    return commandExitCodes.done;
-  },
-});
+/** Says what the other hosts lose with this host, which the user must then confirm. Returns null if they lose nothing. */
+export type FindCost = (host: HostFolder, name: string, mayHavePeers: boolean) => Promise<string | null>;
 
-/** Says what the other hosts lose with this host as a sender of notifications. Returns null if they lose nothing. */
-async function findCost(host: HostFolder, name: string, mayHavePeers: boolean): Promise<string | null> {
-  if (!mayHavePeers || !host.runningSettings()['STARLING_NOTIFY']) return null;
-  return fetchSenders((id) => new ApiClient(host.path).ask(id)).then(
-    describeCostOfLeaving,
-    () => `${name} sends notifications, and its node does not say whether another sender runs.`,
-  );
+export const leave = leaveCommand(async () => null);
+
+export function leaveCommand(findCost: FindCost): Command {
+  return defineCommand({
+    name: 'leave',
+    group: 'Machines',
+    summary: 'take this host out of the network for good',
+    details:
+      'It says farewell to the other nodes, stops node and gateway, and deletes their certificates, the identity and the history. It revokes nothing. For a host that is already dead, use "forget".',
+    flags: { dir: { value: 'folder', help: 'the folder of "join --dir"' }, ...jsonFlag },
+    async run({ dir, json }): Promise<number> {
+      const host = new HostFolder(dir);
+      if (dir === undefined) requireSystemd('leave');
+      const { STARLING_NAME: name = 'This host', STARLING_DATA_DIR: dataDir = '' } = host.runningSettings();
+      if (!host.has('node'))
+        throw new CommandError(`This host has not joined: ${host.settingsFile('node')} does not exist.`);
+      const answer = await new ApiClient(host.path).ask('listPeers').catch(() => null);
+      const cost = await findCost(host, name, (answer?.peers.length ?? 1) > 0);
+      if (cost !== null) {
+        process.stderr.write(`${cost}\n`);
+        await confirm('Leave now?');
+      }
+      const isRetired = await requestRetirement(dataDir);
+      if (dir === undefined) for (const program of ['gateway', 'node'] as const) removeUnit(program);
+      // The node writes its files once more while it stops.
+      if (!(await waitUntil(() => !isLocked(dataDir))) && answer !== null)
+        throw new CommandError('The node is still running. Stop it, and run this command again.');
+      removeFiles(host, dataDir);
+      const isAnnounced = isRetired && (answer?.peers.length ?? 0) > 0;
+      printResult(
+        json,
+        { name, isAnnounced },
+        isAnnounced
+          ? `${name} has left, and the other nodes no longer expect it.\n`
+          : `${name} has left, but may have reached no other node. If they miss it, run on one of them: starling forget ${name}\n`,
+      );
+      return commandExitCodes.done;
+    },
+  });
 }
 
 /** Returns whether a running node has confirmed it, by removing the file. */

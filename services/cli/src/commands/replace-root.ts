@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listOf, printable } from '@starling/contract';
-import { defineCommand } from '../command.ts';
+import { type Command, defineCommand } from '../command.ts';
 import { confirm } from '../confirm.ts';
 import { gatewayFlags } from '../gateway-client.ts';
 import { sshUserFlag } from '../hosts/host-change.ts';
@@ -23,6 +23,7 @@ import {
   replaceOnHosts,
   type ReplacementResult,
   rootOf,
+  type SignPolicy,
 } from '../hosts/root-replacement.ts';
 import { shortFingerprintOf } from '../hosts/root-steps.ts';
 import { readSeedsFlag } from '../hosts/seeds.ts';
@@ -34,59 +35,63 @@ import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 /** An idle node reads its trust directory every 30 s. */
 const trustDelayMs = 35_000;
 
-export const replaceRoot = defineCommand({
-  name: 'replace-root',
-  group: 'Configuration',
-  summary: 'replace a root that ends, has ended or is lost, on all hosts',
-  details:
-    'The hosts keep their identities, their history and the policy. A host that ssh does not reach gets an invitation file, and the exit code is then 3. The command first compares the folder with the network, and lists the machines that get the root or are left out. At a terminal, it then asks.',
-  examples: [
-    'replace-root',
-    'replace-root --hosts web-1,web-2,db-1=admin@10.0.0.7 --ssh-user root --seeds web-1,web-2',
-  ],
-  flags: {
-    hosts: {
-      value: 'names',
-      list: true,
-      help: 'hosts that the folder does not know, as NAME or NAME=SSH-DESTINATION; all hosts if the folder is lost',
+export const replaceRoot = replaceRootCommand();
+
+export function replaceRootCommand(signPolicy?: SignPolicy): Command {
+  return defineCommand({
+    name: 'replace-root',
+    group: 'Configuration',
+    summary: 'replace a root that ends, has ended or is lost, on all hosts',
+    details:
+      'The hosts keep their identities, their history and the policy. A host that ssh does not reach gets an invitation file, and the exit code is then 3. The command first compares the folder with the network, and lists the machines that get the root or are left out. At a terminal, it then asks.',
+    examples: [
+      'replace-root',
+      'replace-root --hosts web-1,web-2,db-1=admin@10.0.0.7 --ssh-user root --seeds web-1,web-2',
+    ],
+    flags: {
+      hosts: {
+        value: 'names',
+        list: true,
+        help: 'hosts that the folder does not know, as NAME or NAME=SSH-DESTINATION; all hosts if the folder is lost',
+      },
+      without: {
+        value: 'names',
+        list: true,
+        help: 'machines that get no new root, and are forgotten; by name or node id',
+      },
+      seeds: { value: 'addresses', list: true, help: 'only if the folder is lost: the seeds of the network' },
+      cluster: { value: 'name', help: 'only if the folder is lost: the name of the network; by default starling' },
+      ...sshUserFlag,
+      ...gatewayFlags,
+      ...operatorFlags,
+      ...jsonFlag,
     },
-    without: {
-      value: 'names',
-      list: true,
-      help: 'machines that get no new root, and are forgotten; by name or node id',
+    async run({ seeds, cluster, 'ssh-user': sshUser, url, from, dir, json, ...typed }): Promise<number> {
+      const folder = new OperatorFolder(dir);
+      const makeRoot = folder.exists
+        ? planRenewal(folder, seeds, cluster)
+        : planNewFolder(folder, typed.hosts, seeds, cluster);
+      const network = await askNetwork(folder, { url, from, dir: folder.path });
+      const plan = planReplacement(knownHostsOf(folder, Date.now()), folder.invitations(), network, typed);
+      const hosts = plan.hosts.map((host) => ({
+        ...host,
+        destination: host.destination ?? (sshUser === undefined ? undefined : `${sshUser}@${host.name}`),
+      }));
+      process.stderr.write(describePlan({ ...plan, hosts }, network.api !== null));
+      await confirm(`Replace the root in ${folder.path}? This cannot be undone.`);
+      await makeRoot();
+      await dismiss(network, plan.dismissed);
+      const fingerprint = shortFingerprintOf(rootOf(folder));
+      linePrinter(json)(`${folder.path} has a new root, with the fingerprint ${fingerprint}. Back the folder up.`);
+      const outcome = await replaceOnHosts(folder, hosts, sshAccess(json), signPolicy);
+      const { running, ...result } = outcome;
+      const leftOut = leftOutNamesOf(plan, running);
+      const text = describeResult(outcome, folder, fingerprint) + describeLeftOut(leftOut, fingerprint);
+      printResult(json, { folder: folder.path, fingerprint, ...result, leftOut }, text);
+      return result.invited.length + result.problems.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
     },
-    seeds: { value: 'addresses', list: true, help: 'only if the folder is lost: the seeds of the network' },
-    cluster: { value: 'name', help: 'only if the folder is lost: the name of the network; by default starling' },
-    ...sshUserFlag,
-    ...gatewayFlags,
-    ...operatorFlags,
-    ...jsonFlag,
-  },
-  async run({ seeds, cluster, 'ssh-user': sshUser, url, from, dir, json, ...typed }): Promise<number> {
-    const folder = new OperatorFolder(dir);
-    const makeRoot = folder.exists
-      ? planRenewal(folder, seeds, cluster)
-      : planNewFolder(folder, typed.hosts, seeds, cluster);
-    const network = await askNetwork(folder, { url, from, dir: folder.path });
-    const plan = planReplacement(knownHostsOf(folder, Date.now()), folder.invitations(), network, typed);
-    const hosts = plan.hosts.map((host) => ({
-      ...host,
-      destination: host.destination ?? (sshUser === undefined ? undefined : `${sshUser}@${host.name}`),
-    }));
-    process.stderr.write(describePlan({ ...plan, hosts }, network.api !== null));
-    await confirm(`Replace the root in ${folder.path}? This cannot be undone.`);
-    await makeRoot();
-    await dismiss(network, plan.dismissed);
-    const fingerprint = shortFingerprintOf(rootOf(folder));
-    linePrinter(json)(`${folder.path} has a new root, with the fingerprint ${fingerprint}. Back the folder up.`);
-    const outcome = await replaceOnHosts(folder, hosts, sshAccess(json));
-    const { running, ...result } = outcome;
-    const leftOut = leftOutNamesOf(plan, running);
-    const text = describeResult(outcome, folder, fingerprint) + describeLeftOut(leftOut, fingerprint);
-    printResult(json, { folder: folder.path, fingerprint, ...result, leftOut }, text);
-    return result.invited.length + result.problems.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
-  },
-});
+  });
+}
 
 /** Changes nothing, and returns the function that makes the root. @throws CommandError */
 function planRenewal(

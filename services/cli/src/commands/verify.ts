@@ -12,14 +12,14 @@ import {
   type TrustResponse,
 } from '@starling/contract';
 import { metricId } from '@starling/gossip/format';
-import { recapSteps } from '@starling/telemetry/kinds';
+import { recapSteps, telemetryKinds } from '@starling/telemetry/kinds';
 import { readForeignFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
-import type { Verification } from '@starling/verification';
+import type { RecordCheckInput, Verification } from '@starling/verification';
 import { ApiClient } from '../api-client.ts';
 import { localClusterName } from '../cluster/local-cluster.ts';
 import { clusterPaths } from '../cluster/cluster-paths.ts';
-import { defineCommand } from '../command.ts';
+import { type Command, defineCommand } from '../command.ts';
 import { fetchFrom, isHostFolder, isSavedGateway, queryFlags } from '../gateway-client.ts';
 import { openHostFolder } from '../hosts/container.ts';
 import { OperatorFolder } from '../hosts/operator-folder.ts';
@@ -27,72 +27,75 @@ import { formatHistory } from './history.ts';
 import { jsonFlag, printResult } from '../terminal.ts';
 import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
-export const verify = defineCommand({
-  name: 'verify',
-  group: 'Machines',
-  summary: "check the signature and certificate of a node's newest record",
-  details:
-    'With --url, also pass your own copy of the root certificates with --trust. Otherwise the command uses those that the gateway provides, which a malicious gateway could have forged.',
-  examples: ['verify host-b --url http://127.0.0.1:8080 --trust /etc/starling/trust'],
-  arguments: { node: { help: 'the name of one node, or the beginning of its id', required: true } },
-  flags: {
-    ...queryFlags,
-    trust: { value: 'path', help: 'the root certificates: a directory or a PEM file' },
-    cluster: {
-      value: 'name',
-      help: `the cluster that the node must belong to; with your own roots, ${localClusterName} by default`,
+export const verify = verifyCommand(async () => telemetryKinds);
+
+export function verifyCommand(loadRecordKinds: () => Promise<RecordCheckInput['recordKinds']>): Command {
+  return defineCommand({
+    name: 'verify',
+    group: 'Machines',
+    summary: "check the signature and certificate of a node's newest record",
+    details:
+      'With --url, also pass your own copy of the root certificates with --trust. Otherwise the command uses those that the gateway provides, which a malicious gateway could have forged.',
+    examples: ['verify host-b --url http://127.0.0.1:8080 --trust /etc/starling/trust'],
+    arguments: { node: { help: 'the name of one node, or the beginning of its id', required: true } },
+    flags: {
+      ...queryFlags,
+      trust: { value: 'path', help: 'the root certificates: a directory or a PEM file' },
+      cluster: {
+        value: 'name',
+        help: `the cluster that the node must belong to; with your own roots, ${localClusterName} by default`,
+      },
+      history: { help: 'also show its signed history of the last hour, even if the node is missing' },
+      ...jsonFlag,
     },
-    history: { help: 'also show its signed history of the last hour, even if the node is missing' },
-    ...jsonFlag,
-  },
-  async run({ node, url, dir, from, ...given }): Promise<number> {
-    if (given.json && given.history) throw new UsageError('Choose either --json or --history.');
-    const api = await ApiClient.open({ url, dir, from });
-    const own = ownTrust(api.url, url, dir);
-    const rootsPath = given.trust ?? own.path;
-    const roots = rootsPath === undefined ? null : { trust: await readTrustedRoots(rootsPath), path: rootsPath };
-    const { nodes } = await api.ask('listNodes');
-    const found = findNodes(nodes, node);
-    const [only] = found;
-    if (only === undefined)
-      throw new CommandError(
-        `No node is named "${node}". Known nodes: ${nodes
-          .map(({ name }) => printable(name))
-          .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
-          .join(', ')}.`,
+    async run({ node, url, dir, from, ...given }): Promise<number> {
+      if (given.json && given.history) throw new UsageError('Choose either --json or --history.');
+      const api = await ApiClient.open({ url, dir, from });
+      const own = ownTrust(api.url, url, dir);
+      const rootsPath = given.trust ?? own.path;
+      const roots = rootsPath === undefined ? null : { trust: await readTrustedRoots(rootsPath), path: rootsPath };
+      const { nodes } = await api.ask('listNodes');
+      const found = findNodes(nodes, node);
+      const [only] = found;
+      if (only === undefined)
+        throw new CommandError(
+          `No node is named "${node}". Known nodes: ${nodes
+            .map(({ name }) => printable(name))
+            .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+            .join(', ')}.`,
+        );
+      if (found.length > 1)
+        throw new CommandError(
+          `"${node}" matches several nodes: ${found.map(({ id }) => id).join(', ')}. Use more digits of the id.`,
+        );
+      const record = await api.ask('getNodeRecord', {}, only.id);
+      const trust =
+        roots?.trust ?? (await fetchFrom<TrustResponse>(api.url, paths.trust + api.search(), schemas.trustResponse));
+      const cluster = clusterOf(record, given.cluster ?? own.cluster, roots);
+      // The certificate library is loaded only now, because it would slow down the start of every command.
+      // In the bundle, the library's chunk would run before the polyfill that it needs.
+      await import('reflect-metadata');
+      const { checkRecord } = await import('@starling/verification');
+      const verification = await checkRecord({
+        nodeId: only.id,
+        cluster,
+        record,
+        trust,
+        recordKinds: await loadRecordKinds(),
+        status: only,
+        nowMs: Date.now(),
+      });
+      const { verdict, checks, rootFingerprint } = verification;
+      printResult(
+        given.json,
+        { node: only.id, name: only.name, verdict, checks, rootFingerprint, roots: roots?.path ?? null },
+        formatVerification(`${only.name} (${only.id})`, verification, roots?.path ?? null),
       );
-    if (found.length > 1)
-      throw new CommandError(
-        `"${node}" matches several nodes: ${found.map(({ id }) => id).join(', ')}. Use more digits of the id.`,
-      );
-    const record = await api.ask('getNodeRecord', {}, only.id);
-    const trust =
-      roots?.trust ?? (await fetchFrom<TrustResponse>(api.url, paths.trust + api.search(), schemas.trustResponse));
-    const cluster = clusterOf(record, given.cluster ?? own.cluster, roots);
-    // The certificate library is loaded only now, because it would slow down the start of every command.
-    // In the bundle, the library's chunk would run before the polyfill that it needs.
-    await import('reflect-metadata');
-    const { checkRecord } = await import('@starling/verification');
-    const { recordKinds } = await import('@starling/monitor/record-kind-list');
-    const verification = await checkRecord({
-      nodeId: only.id,
-      cluster,
-      record,
-      trust,
-      recordKinds,
-      status: only,
-      nowMs: Date.now(),
-    });
-    const { verdict, checks, rootFingerprint } = verification;
-    printResult(
-      given.json,
-      { node: only.id, name: only.name, verdict, checks, rootFingerprint, roots: roots?.path ?? null },
-      formatVerification(`${only.name} (${only.id})`, verification, roots?.path ?? null),
-    );
-    if (given.history && verification.verdict !== 'refused') writeHistory(record.asOf, only, verification);
-    return exitCodeOf(verification, roots);
-  },
-});
+      if (given.history && verification.verdict !== 'refused') writeHistory(record.asOf, only, verification);
+      return exitCodeOf(verification, roots);
+    },
+  });
+}
 
 /** Draws the last hour of the signed values, so that nobody needs to trust the gateway's values. */
 function writeHistory(asOf: AsOf, { id, name }: NodeSummary, { history }: Verification): void {

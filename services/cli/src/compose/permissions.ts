@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { readBoolean } from '@starling/runtime';
 import { makeFolder, writeFileAtomically } from '../files.ts';
 import type { HostFolder } from '../hosts/host-folder.ts';
-import type { OperatorFolder } from '../hosts/operator-folder.ts';
 import { pageUrlVariable } from '../hosts/page-address.ts';
 import { updateSettingsFile } from '../hosts/settings-file.ts';
 
@@ -23,10 +22,6 @@ export const composeOwners: Owners = { setup: 0, node: 64_740, page: 64_741, edi
 
 /** Where the services that run as root mount the volume of the web UI. */
 export const composePageFolder = '/page';
-
-/** The volumes of the policy editor. */
-export const editorFolders = { key: '/editor-key', socket: '/editor-socket' } as const;
-export const editorSocketName = 'editor.sock';
 
 /** The gateway finds its nodes by these settings of the node, which hold no secret. */
 const sharedVariables = [
@@ -49,26 +44,6 @@ export function assignFiles(host: HostFolder, page: HostFolder, owners: Owners):
   for (const name of readdirSync(host.path).filter((entry) => entry !== 'data'))
     restrict(host.file(name), owners.setup, ['page', 'gateway.env'].includes(name) ? owners.page : owners.node);
   if (host.has('gateway')) copyPageFiles(host, page, owners.page);
-}
-
-/** Gives the policy editor the operator key and the public facts of the network, but not the key of the authority. */
-export function assignEditorFiles(
-  operator: OperatorFolder,
-  folders: { readonly key: string; readonly socket: string },
-  owners: Owners,
-): void {
-  if (!existsSync(folders.key) || !existsSync(folders.socket)) return;
-  lchownSync(folders.socket, owners.editor, owners.page);
-  chmodSync(folders.socket, 0o750);
-  // An operator may keep the key elsewhere, and the editor must then lose its copy.
-  const copy = join(folders.key, 'starling');
-  rmSync(copy, { recursive: true, force: true });
-  if (!operator.exists) return;
-  makeFolder(copy, 0o755);
-  for (const name of ['operator.key', 'network.json'].filter((file) => existsSync(operator.file(file)))) {
-    writeFileAtomically(join(copy, name), readFileSync(operator.file(name), 'utf8'), 0o400);
-    lchownSync(join(copy, name), owners.editor, owners.editor);
-  }
 }
 
 /** Lets only the user write, and only the group read. A link is not followed. */

@@ -3,7 +3,6 @@
  * ssh to `starling join --update`, because the addresses of receivers are secrets that must stay out of the gossip.
  */
 import { listOf } from '@starling/contract';
-import { readSinks } from '@starling/monitor/alerting/notifications/addresses';
 import { readPageUrl } from '@starling/runtime';
 import { editTextFile } from '../edited-file.ts';
 import { CommandError } from '../usage.ts';
@@ -72,13 +71,20 @@ export function describeUnchanged({ unchanged }: ChangeOutcome, advice: string):
   ];
 }
 
-/** The error never quotes the text, which contains secrets. @throws CommandError */
-export function parseHostChange(text: string): HostChange {
+/**
+ * The error never quotes the text, which contains secrets.
+ * @param canNotify returns whether the node of this release understands these receivers
+ * @throws CommandError
+ */
+export function parseHostChange(
+  text: string,
+  canNotify: (receivers: string) => boolean = (receivers) => receivers === '',
+): HostChange {
   try {
     const change = JSON.parse(text) as HostChange;
     const { name, cluster, notify = '', pageUrl } = change;
     const fitsInSettings = (value: unknown): boolean => typeof value === 'string' && !/["'\\\s\p{Cc}]/u.test(value);
-    const isValid = readSinks(notify).ok && (pageUrl === undefined || readPageUrl(pageUrl).ok);
+    const isValid = canNotify(notify) && (pageUrl === undefined || readPageUrl(pageUrl).ok);
     if (isValid && [name, cluster, notify, pageUrl ?? ''].every(fitsInSettings)) return change;
   } catch {
     // The error below covers a text that is no JSON object too.

@@ -22,11 +22,6 @@ export const newNetworkSettings: Readonly<Record<string, string>> = {
   STARLING_API_REMOTE: 'true',
 };
 
-/** Returns the settings with the reading of logs switched on. Only the flag `--logs` does that. */
-export function withLogs(settings: NetworkSettings['settings']): Readonly<Record<string, string>> {
-  return { ...settings, STARLING_LOGS: 'true' };
-}
-
 /** PEM. */
 export interface InvitedLeaf {
   readonly certificate: string;

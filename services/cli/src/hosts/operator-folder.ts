@@ -13,7 +13,7 @@ import { makeFolder, writeFileAtomically } from '../files.ts';
 import { commandName } from '../installation.ts';
 import { CommandError } from '../usage.ts';
 import { rootFilesIn } from './host-folder.ts';
-import { type Invitation, type NetworkSettings, networkSettingsError, withLogs } from './invitation.ts';
+import { type Invitation, type NetworkSettings, networkSettingsError } from './invitation.ts';
 import { operatorIdOf, pemOfKey } from './keys.ts';
 import { pageUrlVariable } from './page-address.ts';
 
@@ -43,10 +43,8 @@ export interface IssuedInvitation {
 }
 
 export interface InvitationOrder {
-  /** True if the host reads the logs of its services, even if the other hosts do not. */
-  readonly readsLogs?: boolean;
-  /** True if the host requests the public names of the sites of clusters. */
-  readonly requestsPublicSites?: boolean;
+  /** Further settings of this host alone, by variable. */
+  readonly settings?: NetworkSettings['settings'];
   readonly name: string;
   readonly labels: string;
   readonly days: number;
@@ -271,8 +269,10 @@ export class OperatorFolder {
   }
 }
 
-/** Adds the consents that concern only the invited host. */
-function settingsOfHost(common: NetworkSettings['settings'], order: InvitationOrder): NetworkSettings['settings'] {
-  const settings = order.readsLogs === true ? withLogs(common) : common;
-  return order.requestsPublicSites === true ? { ...settings, STARLING_PUBLIC_SITES: 'true' } : settings;
+/** A stored folder may have no settings, and its invitations then have none either. */
+function settingsOfHost(
+  common: NetworkSettings['settings'],
+  { settings = {} }: InvitationOrder,
+): NetworkSettings['settings'] {
+  return Object.keys(settings).length === 0 ? common : { ...common, ...settings };
 }

@@ -43,14 +43,6 @@ export function gatewaySettingsFor(pageUrl: string | undefined, present: Variabl
   };
 }
 
-/** Returns the line of `starling init` about the address. */
-export function describePageUrl(pageUrl: string): string {
-  const route = isServedDirectly(pageUrl)
-    ? 'A host with --page serves it on all its addresses, without TLS, and asks for its token'
-    : 'Point a reverse proxy or a tunnel at 127.0.0.1:8080 on a host with --page';
-  return `Links: ${pageUrl} on hosts that you invite from now on. ${route}.`;
-}
-
 /** Returns the port if a gateway with this `STARLING_GATEWAY_LISTEN` listens on all addresses. */
 export function openPortOf(listen: string): string | undefined {
   return /^(?:0\.0\.0\.0|\[::\]):(\d+)$/.exec(listen)?.[1];

@@ -12,12 +12,9 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dayMs, parseJson } from '@starling/contract';
-import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { makeFolder, writeFileAtomically } from '../files.ts';
-import { signPolicy } from '../monitor/policy/applying.ts';
-import { verifiedEntries } from '../signed-entries.ts';
 import { CommandError } from '../usage.ts';
 import { readIfPresent, readPemIfPresent } from './host-folder.ts';
 import { formatInvitation, isTextList } from './invitation.ts';
@@ -57,7 +54,10 @@ export interface ReplacementResult {
   isPolicyCarried: boolean;
 }
 
-type ReachedHost = KnownHost & { readonly destination: string; readonly report: HostReport };
+/** Returns the entry with which a new operator key takes over the policy of all hosts, or null if the hosts get no entry. */
+export type SignPolicy = (folder: OperatorFolder, hosts: readonly ReachedHost[]) => Promise<string | null>;
+
+export type ReachedHost = KnownHost & { readonly destination: string; readonly report: HostReport };
 
 const archiveFolder = 'replaced';
 
@@ -95,6 +95,7 @@ export async function replaceOnHosts(
   folder: OperatorFolder,
   hosts: readonly KnownHost[],
   access: HostAccess,
+  signPolicy: SignPolicy = async () => null,
 ): Promise<ReplacementResult> {
   const { cluster, operatorKeys } = folder.network();
   const result: ReplacementResult = { replaced: [], invited: [], problems: [], running: [], isPolicyCarried: false };
@@ -128,7 +129,7 @@ export async function replaceOnHosts(
     return result;
   }
 
-  const policyEntry = reached.length === hosts.length ? await signPolicyOfHosts(folder, reached) : null;
+  const policyEntry = reached.length === hosts.length ? await signPolicy(folder, reached) : null;
   result.isPolicyCarried = policyEntry !== null;
   for (const { name, destination, hasPage, report: before } of reached) {
     // A gateway has more rights than a node, so a host does not get its certificate against the folder's record.
@@ -172,26 +173,6 @@ async function inviteAgain(folder: OperatorFolder, host: ReachedHost, access: Ho
   // The host keeps its own operator keys until the last round. No other host gets them.
   const operatorKeys = [...new Set([...invitation.operatorKeys, ...report.operatorKeys])];
   await access.join(destination, formatInvitation({ ...invitation, operatorKeys }));
-}
-
-/**
- * Signs the policy of the hosts, unless a key of this folder has signed it already. Without the old public keys, nothing
- * proves the text, so all hosts must have the same one: a single host then cannot have a text of its own signed.
- */
-async function signPolicyOfHosts(folder: OperatorFolder, hosts: readonly ReachedHost[]): Promise<string | null> {
-  const policy = hosts[0]?.report.policy ?? null;
-  if (policy === null || hosts.some(({ report }) => report.policy?.text !== policy.text)) return null;
-  const network = folder.network();
-  if (hosts.some(({ report }) => verifiedEntries(policyKind, report.policy?.entry ?? '', network).length > 0))
-    return null;
-  const read = await readPolicy(policy.text);
-  if (!read.ok) return null;
-  writeFileAtomically(folder.file('carried-policy.yaml'), policy.text, 0o600);
-  const marked = hosts.map(({ report }) =>
-    additionsIn(read.value, policyKind.decode(Buffer.from(report.policy?.entry ?? '', 'base64url'))?.[0]),
-  );
-  const additions = itemsOfPolicy(read.value).filter((item) => marked.every((items) => includesItem(items, item)));
-  return signPolicy(read.value, policy.entry, folder, Date.now(), additions);
 }
 
 /** @throws CommandError */

@@ -6,8 +6,6 @@ import type { X509Certificate } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { soleUriOf } from '@starling/contract';
-import type { PolicyResponse } from '@starling/monitor/api';
-import { policyKind } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
 import type { ApiClient } from '../api-client.ts';
@@ -83,20 +81,28 @@ export function parseRootStep(text: string): RootStep {
   throw new CommandError('This release cannot read the step of "replace-root". Run the same release on all machines.');
 }
 
-/** `node` asks the node of this host. @throws CommandError */
+/** What a plug-in knows about the policy of a host's node, which an operator key has signed. */
+export interface PolicyState {
+  readonly policy: HostReport['policy'];
+  /** True if it is known that the node needs no other operator key than the keys of the step. */
+  readonly canDropOtherKeys: boolean;
+}
+
+/**
+ * @param node asks the node of this host
+ * @throws CommandError
+ */
 export async function applyRootStep(
   host: HostFolder,
   step: RootStep,
   node: Pick<ApiClient, 'ask'>,
+  updatePolicy: () => Promise<PolicyState> = async () => ({ policy: null, canDropOtherKeys: true }),
 ): Promise<HostReport> {
   if (!host.has('node')) throw new CommandError(`This host has not joined: ${host.settingsFile('node')} is missing.`);
   const { STARLING_NAME: name = step.name, STARLING_CLUSTER: cluster = step.cluster } = host.variables('node');
   if (!isNameOf(host, step.name) || cluster !== step.cluster)
     throw new CommandError(`The step is for ${step.name} in ${step.cluster}, but this host is ${name} in ${cluster}.`);
-  // A node rejects an entry that it has got from a peer already, so only the next answer tells which policy it has.
-  if (step.step === 'finish' && step.policyEntry !== null)
-    await node.ask('applyPolicy', { entry: step.policyEntry }).catch(() => null);
-  const answer = await node.ask('getPolicy').catch(() => null);
+  const { policy, canDropOtherKeys } = await updatePolicy();
   if (step.step === 'trust') {
     const roots = (parseCertificates(`${host.roots()}\n${step.root}`) ?? []).map(String);
     writeFileAtomically(overlapFileOf(host), [...new Set(roots)].join(''), 0o644);
@@ -104,22 +110,9 @@ export async function applyRootStep(
     rmSync(overlapFileOf(host), { force: true });
     const file = host.settingsFile('node');
     const variables = { STARLING_OPERATOR_KEYS: step.operatorKeys.join(',') };
-    if (keepsPolicy(answer, step.operatorKeys))
-      editTextFile(file, updateSettingsFile(readSettingsIfPresent(file), variables));
+    if (canDropOtherKeys) editTextFile(file, updateSettingsFile(readSettingsIfPresent(file), variables));
   }
-  const { source, lapsedSince, text = null, entry = null } = answer ?? {};
-  // A policy whose key the owner has removed may be a thief's, so it must not be signed again unread.
-  const isSigned = source === 'signed' && lapsedSince === undefined;
-  const policy = isSigned && text !== null && entry !== null ? { text, entry } : null;
   const { nodes = [] } = (await node.ask('listNodes').catch(() => null)) ?? {};
   const peers = nodes.filter((one) => one.state === 'alive' && one.name !== name).map((one) => one.name);
   return { operatorKeys: operatorKeysOf(host), hasPage: host.has('gateway'), policy, peers };
-}
-
-/** Returns true if it is known that the node needs no other operator key for its policy. */
-function keepsPolicy(answer: PolicyResponse | null, operatorKeys: readonly string[]): boolean {
-  if (answer === null) return false;
-  if (answer.lapsedSince !== undefined) return true;
-  const entries = policyKind.decode(Buffer.from(answer.entry ?? '', 'base64url')) ?? [];
-  return entries.every(({ signer }) => operatorKeys.includes(signer));
 }

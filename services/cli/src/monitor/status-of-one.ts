@@ -14,11 +14,11 @@ import {
   type ServiceStatus,
 } from '@starling/monitor/api';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
-import type { ApiClient } from '../api-client.ts';
 import { UnknownPathError } from '../gateway-client.ts';
 import { formatTable } from '../table.ts';
 import { timeOf } from '../terminal.ts';
 import { CommandError, commandExitCodes } from '../usage.ts';
+import type { MonitorClient } from './monitor-client.ts';
 
 type Subject = GraphResponse['subjects'][number];
 type Edge = GraphResponse['edges'][number];
@@ -41,7 +41,7 @@ export interface StatusOfOne extends Pick<GraphResponse, 'subjects' | 'isTruncat
 type ServiceList = Pick<ServicesResponse, 'services' | 'caveats'>;
 
 export interface StatusRequest {
-  readonly api: ApiClient;
+  readonly api: MonitorClient;
   readonly name: string;
   readonly all: boolean;
   readonly json: boolean;
@@ -71,7 +71,7 @@ export async function printStatusOfOne(
   return status.findings.every(({ isQuiet }) => isQuiet === true) ? commandExitCodes.done : commandExitCodes.unhealthy;
 }
 
-function fetchServices(api: ApiClient, name: string): Promise<ServiceList> {
+function fetchServices(api: MonitorClient, name: string): Promise<ServiceList> {
   return api.ask('listServices', { name }).catch((error: unknown) => {
     if (!(error instanceof UnknownPathError)) throw error;
     return { services: [], caveats: ['The node is too old to list the services. Ask another node with --from.'] };

@@ -1,7 +1,7 @@
 import { type Finding, findingsOwnedBy, type WorkloadsResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.ts';
-import type { ApiClient } from '../api-client.ts';
+import type { MonitorClient } from './monitor-client.ts';
 import { formatStatusOfTeam } from './commands/status.ts';
 import { findTeam, silenceLabelOf, type Team } from './team-filter.ts';
 
@@ -16,7 +16,7 @@ const listing: WorkloadsResponse = {
   namespaces: [{ name: 'shop', labels: { team: 'pay' } }],
 };
 const teamOf = (flags: Parameters<typeof findTeam>[1], answer = listing): Promise<Team | null> =>
-  findTeam({ ask: () => Promise.resolve(answer) } as unknown as ApiClient, flags);
+  findTeam({ ask: () => Promise.resolve(answer) } as unknown as MonitorClient, flags);
 
 it.each([
   [{ namespace: 'shop' }, 'web,search', 'namespace=shop'],

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@starling/contract';
 import { allWorkloadsOf, type OwnerFilter, type WorkloadsResponse } from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
-import type { ApiClient } from '../api-client.ts';
 import { CommandError, UsageError } from '../usage.ts';
+import type { MonitorClient } from './monitor-client.ts';
 
 export const teamFlags = {
   namespace: { value: 'name', help: 'only this Kubernetes namespace' },
@@ -37,7 +37,7 @@ export function silenceLabelOf(flags: TeamFlags): string | undefined {
  * Returns null without the flags. A namespace without a workload gets a warning on stderr, since a typo must not look healthy.
  * @throws UsageError, CommandError
  */
-export async function findTeam(api: Pick<ApiClient, 'ask'>, flags: TeamFlags): Promise<Team | null> {
+export async function findTeam(api: Pick<MonitorClient, 'ask'>, flags: TeamFlags): Promise<Team | null> {
   const { namespace, selector } = flags;
   const labels = readLabels(flags);
   if (namespace === undefined && selector === undefined) return null;
@@ -66,7 +66,7 @@ export async function findTeam(api: Pick<ApiClient, 'ask'>, flags: TeamFlags): P
 }
 
 /** A node begins to watch the workloads when it is first asked for them. */
-async function awaitListing(api: Pick<ApiClient, 'ask'>, labels: 'true' | undefined): Promise<WorkloadsResponse> {
+async function awaitListing(api: Pick<MonitorClient, 'ask'>, labels: 'true' | undefined): Promise<WorkloadsResponse> {
   for (let tries = 1; ; tries++) {
     const listing = await api.ask('listWorkloads', { labels });
     if (listing.state !== 'waiting' || tries === listingWait.tries) return listing;

@@ -1,11 +1,11 @@
 /** `starling ack`: says that somebody works on an incident. */
 import { printable } from '@starling/contract';
 import { describeFinding } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const ackCommand = defineCommand({
   name: 'ack',
@@ -21,7 +21,7 @@ export const ackCommand = defineCommand({
     ...queryFlags,
   },
   async run({ name, comment, withdraw, json, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await (withdraw
       ? api.ask('withdrawAcknowledgement', { name })
       : api.ask('acknowledge', { name, comment }));

@@ -1,15 +1,16 @@
 /** `starling apply`: validates a policy, signs it with the operator key, and waits until the nodes confirm it. */
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { isFileError } from '../../files.ts';
 import { applyFlags, applyPolicy, reportOffline } from '../policy/applying.ts';
 import { readPolicyFile, readPolicyInput } from '../policy/policy-file.ts';
 import { planFile } from '../policy/removed-items.ts';
 import { CommandError, commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const apply = defineCommand({
   name: 'apply',
   group: 'Configuration',
+  rank: 1,
   summary: 'give all nodes the rules and checks of a policy file',
   details:
     'The file replaces the policy, and an error in it changes nothing. What the web UI or a command has added stays, unless you use --force. At a terminal, the command asks before it removes another check or mute. --dry-run needs neither the operator key nor a network. The exit code is 3 if a running node does not apply the policy.',
@@ -20,7 +21,7 @@ export const apply = defineCommand({
     const policy = await (file === '-' ? readPolicyInput(process.stdin) : readPolicyFile(file));
     const mayBeOffline = flags['dry-run'] && flags.url === undefined && flags.from === undefined;
     // Only the lack of any network allows a comparison with nothing. A known gateway that does not answer is an error.
-    const api = await ApiClient.openAsOperator(flags).catch((error: unknown) => {
+    const api = await MonitorClient.openAsOperator(flags).catch((error: unknown) => {
       if (mayBeOffline && (error instanceof CommandError || isFileError(error))) return null;
       throw error;
     });

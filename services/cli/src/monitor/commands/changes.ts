@@ -1,7 +1,6 @@
 /** `starling changes` lists the journals of the machines, and `starling mark` adds a change to them. */
 import { csvCell, listOf, parseTimeAgo, printable, printableJson } from '@starling/contract';
 import { type Change, type ChangesResponse, ownerOfName, packagesOf } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags, requestIdFlag } from '../../gateway-client.ts';
 import { formatTable } from '../../table.ts';
@@ -9,10 +8,12 @@ import { findTeam, teamFlags } from '../team-filter.ts';
 import { jsonFlag, printResult, timeOf } from '../../terminal.ts';
 import { readSince } from '../../time-flags.ts';
 import { commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const changesCommand = defineCommand({
   name: 'changes',
   group: 'Every day',
+  rank: 5,
   summary: 'list upgrades, restarts, rollouts and reboots',
   details: 'The list includes the machines that are missing.',
   examples: ['changes', 'changes db-1 --since 7d'],
@@ -28,7 +29,7 @@ export const changesCommand = defineCommand({
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
     // Unlike the other commands, this command has always accepted an empty period.
     const from = parseTimeAgo(since) === 0 ? '0s' : readSince(since, Number.POSITIVE_INFINITY);
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const team = await findTeam(api, { namespace, selector });
     const all = await api.ask('listChanges', { from, node });
     const isOwn = ({ subject }: Change): boolean => {
@@ -61,7 +62,7 @@ export const markCommand = defineCommand({
     ...jsonFlag,
   },
   async run({ text, node, json, 'request-id': requestId, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.add('addMark', { text, node }, requestId);
     const lines = answer.changes.map(
       ({ subject, name, time }) =>

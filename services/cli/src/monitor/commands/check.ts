@@ -1,7 +1,7 @@
 /** `starling check add` and `starling check remove`: edit the policy, and apply it. */
 import { addCheck, removeCheck } from '@starling/monitor/policy';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
+import { MonitorClient } from '../monitor-client.ts';
 import { editFlags, editPolicy } from '../policy/editing.ts';
 
 const name = { help: 'the name of the check', required: true } as const;
@@ -23,12 +23,17 @@ const add = defineCommand({
   },
   async run({ name: checkName, target, contains, every, machine, ...flags }): Promise<number> {
     const fields = { url: target, ...(contains && { contains }), ...(every && { every }), ...(machine && { machine }) };
-    return editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => addCheck(policy, checkName, fields), {
-      action: 'add-check',
-      name: checkName,
-      url: target,
-      fields,
-    });
+    return editPolicy(
+      await MonitorClient.openAsOperator(flags),
+      flags,
+      (policy) => addCheck(policy, checkName, fields),
+      {
+        action: 'add-check',
+        name: checkName,
+        url: target,
+        fields,
+      },
+    );
   },
 });
 
@@ -39,7 +44,7 @@ const remove = defineCommand({
   arguments: { name },
   flags: editFlags,
   run: async ({ name: checkName, ...flags }): Promise<number> =>
-    editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => removeCheck(policy, checkName), {
+    editPolicy(await MonitorClient.openAsOperator(flags), flags, (policy) => removeCheck(policy, checkName), {
       action: 'remove-check',
       name: checkName,
     }),

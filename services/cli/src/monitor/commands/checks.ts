@@ -3,13 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { csvCell, describePlace, listOf, printable } from '@starling/contract';
 import type { CheckInfo, ChecksResponse } from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { commandName } from '../../installation.ts';
 import { formatTable } from '../../table.ts';
-import { coloured, jsonFlag, printResult, timeOf } from '../../terminal.ts';
+import { coloured } from '../colours.ts';
+import { jsonFlag, printResult, timeOf } from '../../terminal.ts';
 import { CommandError, commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 const verdictOrder: readonly string[] = ['down', 'unknown', 'starting', 'unreliable', 'slow', 'partial', 'up'];
 const spans = ['day', 'month', 'year'] as const;
@@ -21,6 +22,7 @@ const stripSymbols = ' .#+';
 export const checks = defineCommand({
   name: 'checks',
   group: 'Every day',
+  rank: 4,
   summary: 'show whether the checked services are up, and from where',
   details: 'The exit code is 3 if a check is down or unknown. The command waits for the first results of a new check.',
   examples: ['checks', 'checks shop', 'checks --csv'],
@@ -28,7 +30,7 @@ export const checks = defineCommand({
   flags: { ...queryFlags, ...jsonFlag, csv: { help: 'print CSV, with availability and duration' } },
   async run({ name, json, csv, ...target }): Promise<number> {
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const ask = (): Promise<ChecksResponse> => api.ask('listChecks');
     const isAwaited = (check: CheckInfo): boolean =>
       check.verdict === 'starting' && check.entrance === undefined && check.name === (name ?? check.name);

@@ -1,7 +1,8 @@
 /** `starling compose-editor`: the service of compose.yaml that signs the web UI's edits of the policy. */
 import { defineCommand } from '../../command.ts';
-import { composeOwners, editorFolders, editorSocketName } from '../../compose/permissions.ts';
+import { composeOwners } from '../../compose/permissions.ts';
 import { OperatorFolder } from '../../hosts/operator-folder.ts';
+import { editorFolders, editorSocketName } from '../compose/editor-files.ts';
 import { serveEditor, signingEditor } from '../policy/editor.ts';
 import { CommandError, commandExitCodes } from '../../usage.ts';
 

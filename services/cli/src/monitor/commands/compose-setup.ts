@@ -3,13 +3,8 @@ import { buffer } from 'node:stream/consumers';
 import { decodeForeignText } from '@starling/runtime';
 import { defineCommand } from '../../command.ts';
 import { readChoices } from '../compose/choices.ts';
-import {
-  assignEditorFiles,
-  assignFiles,
-  composeOwners,
-  composePageFolder,
-  editorFolders,
-} from '../../compose/permissions.ts';
+import { assignFiles, composeOwners, composePageFolder } from '../../compose/permissions.ts';
+import { assignEditorFiles, editorFolders } from '../compose/editor-files.ts';
 import { setUpHost } from '../compose/setup.ts';
 import { composeFolder } from '../../hosts/container.ts';
 import { HostFolder } from '../../hosts/host-folder.ts';

@@ -10,11 +10,11 @@ import {
   stepOfCheck,
   stepsOfGap,
 } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { jsonFlag, printResult, timeOf } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 const headings: ReadonlyMap<string, string> = new Map([
   ['failing', 'Needs attention'],
@@ -27,6 +27,7 @@ const maxAdvisedChecks = 5;
 export const doctor = defineCommand({
   name: 'doctor',
   group: 'Every day',
+  rank: 7,
   summary: 'show what is not watched, and whether messages get out',
   details:
     'The exit code is 3 if something was watched and no longer is, or if messages do not get out. What was never watched is only listed, and so is a node that was switched to telemetry only.',
@@ -38,7 +39,7 @@ export const doctor = defineCommand({
     ignore: { value: 'reasons', help: 'reasons that do not count for the exit code, separated by commas' },
   },
   async run({ json, all, ignore, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.ask('getCoverage');
     printResult(json, answer, json ? '' : formatCoverage(answer, await api.ask('getPolicy'), all));
     const ignored = (ignore ?? '').split(',').map((reason) => reason.trim());

@@ -1,12 +1,12 @@
 /** `starling expected` lists what machines are expected to have, and `starling retire` ends an expectation. */
 import { compareNames, listOf, printable } from '@starling/contract';
 import type { ExpectationsResponse } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { formatTable } from '../../table.ts';
 import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const expected = defineCommand({
   name: 'expected',
@@ -16,7 +16,7 @@ export const expected = defineCommand({
   arguments: { node: { help: 'the name of a node or the beginning of its id; by default all' } },
   flags: { ...jsonFlag, ...queryFlags },
   async run({ node, json, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.ask('listExpectations', { node });
     printResult(json, answer, formatExpectations(answer));
     return commandExitCodes.done;
@@ -35,7 +35,7 @@ export const retire = defineCommand({
   },
   flags: { ...queryFlags, ...jsonFlag },
   async run({ node, what, json, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.ask('retireExpectation', { node, what });
     const lines = answer.nodes.map(({ name, expectations }) => {
       const retired = listOf(expectations.map((expectation) => `${expectation.kind} ${expectation.name}`));

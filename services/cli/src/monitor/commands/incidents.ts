@@ -20,14 +20,15 @@ import {
   parseIncidentId,
   wholeIncidentsOf,
 } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags, requestIdFlag } from '../../gateway-client.ts';
 import { formatTable } from '../../table.ts';
 import { findTeam, teamFlags } from '../team-filter.ts';
-import { coloured, jsonFlag, printResult, timeOf } from '../../terminal.ts';
+import { coloured } from '../colours.ts';
+import { jsonFlag, printResult, timeOf } from '../../terminal.ts';
 import { readSince } from '../../time-flags.ts';
 import { commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 const outcomeNotes: Readonly<Record<string, string>> = {
   open: ', still open',
@@ -40,6 +41,7 @@ const outcomeNotes: Readonly<Record<string, string>> = {
 export const incidentsCommand = defineCommand({
   name: 'incidents',
   group: 'Every day',
+  rank: 3,
   summary: 'list past and open incidents',
   details: 'With the id of an incident, it shows that incident, what its cause means, and what to do.',
   examples: [
@@ -72,7 +74,7 @@ export const incidentsCommand = defineCommand({
         `--${markdown ? 'markdown' : note === undefined ? 'withdraw-note' : 'note'} needs the id of an incident. "starling incidents" lists the ids.`,
       );
     const from = since ? readSince(since, Number.POSITIVE_INFINITY) : undefined;
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     if (isOne && withdrawnNote !== undefined) {
       const answer = await api.ask('withdrawIncidentNote', { note: withdrawnNote }, node);
       if (!markdown && note === undefined) {

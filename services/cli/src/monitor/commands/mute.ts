@@ -18,7 +18,6 @@ import {
   proposeMute,
 } from '@starling/monitor/api';
 import { findDoubts, readPolicy } from '@starling/monitor/policy';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { fetchFrom } from '../../gateway-client.ts';
 import { OperatorFolder } from '../../hosts/operator-folder.ts';
@@ -28,6 +27,7 @@ import { applyEdit } from '../policy/editor.ts';
 import { formatTable } from '../../table.ts';
 import { linePrinter, printResult } from '../../terminal.ts';
 import { CommandError, commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const muteCommand = defineCommand({
   name: 'mute',
@@ -64,7 +64,7 @@ export const muteCommand = defineCommand({
       includesCritical: values.critical,
     };
     checkUsage(values, scope);
-    const api = await ApiClient.openAsOperator(values);
+    const api = await MonitorClient.openAsOperator(values);
     const before = await api.ask('getPolicy');
     const { mutes } = before;
     if (incident === 'list') return listMutes(api, mutes, values.json);
@@ -112,7 +112,7 @@ function checkUsage(
 }
 
 async function muteOfIncident(
-  api: ApiClient,
+  api: MonitorClient,
   id: string,
   nodes: readonly NodeSummary[],
   scope: MuteScope,
@@ -124,7 +124,7 @@ async function muteOfIncident(
 
 /** A misspelt name would show only when somebody is paged again. @throws CommandError */
 async function rejectUnknownNames(
-  api: ApiClient,
+  api: MonitorClient,
   mute: Mute,
   { text }: PolicyResponse,
   nodes: readonly NodeSummary[],
@@ -139,7 +139,7 @@ async function rejectUnknownNames(
     throw new CommandError(`${printable(doubt)}\nNothing was changed. To add the mute all the same, use --force.`);
 }
 
-async function listMutes(api: ApiClient, mutes: readonly Mute[], isJson: boolean): Promise<number> {
+async function listMutes(api: MonitorClient, mutes: readonly Mute[], isJson: boolean): Promise<number> {
   const { findings } = await api.ask('listFindings');
   const listed = mutes.map((mute) => ({
     ...mute,
@@ -158,7 +158,7 @@ async function listMutes(api: ApiClient, mutes: readonly Mute[], isJson: boolean
  * @throws CommandError with the exact change, if none of these ways is open
  */
 async function makeEdit(
-  api: ApiClient,
+  api: MonitorClient,
   before: PolicyResponse,
   edit: Extract<PolicyEdit, { action: 'mute' | 'unmute' }>,
   flags: EditFlags,

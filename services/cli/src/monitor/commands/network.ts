@@ -1,12 +1,12 @@
 /** `starling network`: what is wrong between the nodes, and loss and round trip by zone and by node. */
 import { compareNames, formatMetric, printable } from '@starling/contract';
 import { describeGroup, type NetworkResponse } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { formatTable } from '../../table.ts';
 import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 type Figures = Pick<NetworkResponse['nodes'][number], 'links' | 'lossRatio' | 'roundTripSeconds'>;
 
@@ -17,6 +17,7 @@ const figureTitles = ['LINKS', 'LOSS', 'ROUND TRIP'];
 export const networkCommand = defineCommand({
   name: 'network',
   group: 'Every day',
+  rank: 8,
   summary: 'show loss, delay and cuts between the nodes',
   details: 'The exit code is 3 if the network has a fault.',
   examples: ['network --url http://127.0.0.1:8080'],
@@ -26,7 +27,7 @@ export const networkCommand = defineCommand({
     ...jsonFlag,
   },
   async run({ all, json, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.ask('getNetwork');
     const rows = all ? Number.POSITIVE_INFINITY : maxRows;
     printResult(json, answer, formatNetwork(answer, rows));

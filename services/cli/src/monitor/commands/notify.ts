@@ -1,11 +1,11 @@
 /** `starling notify test`: sends a sample message through a node. */
 import { listOf, printable } from '@starling/contract';
 import type { ReceiversResponse } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const notify = defineCommand({
   name: 'notify',
@@ -20,7 +20,7 @@ export const notify = defineCommand({
     ...jsonFlag,
   },
   async run({ critical, 'dry-run': isDryRun, json, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     if (isDryRun) {
       const receivers = await api.ask('listReceivers');
       printResult(json, receivers, formatReceivers(receivers));

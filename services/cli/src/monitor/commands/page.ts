@@ -1,5 +1,4 @@
 /** `starling page`: changes the address that the links in messages lead to. */
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { gatewayFlags } from '../../gateway-client.ts';
 import { changeHosts, describeUnchanged, sshUserFlag } from '../../hosts/host-change.ts';
@@ -8,6 +7,7 @@ import { isLoopbackUrl, isServedDirectly, pageUrlVariable, readPageFlag } from '
 import { announcePage } from '../hosts/page-entry.ts';
 import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const pageCommand = defineCommand({
   name: 'page',
@@ -22,7 +22,7 @@ export const pageCommand = defineCommand({
     const folder = new OperatorFolder(dir);
     const network = folder.network();
     const pageUrl = readPageFlag(address, 'The address of the web UI');
-    await announcePage(await ApiClient.openAsOperator({ url, from, dir }), folder, pageUrl);
+    await announcePage(await MonitorClient.openAsOperator({ url, from, dir }), folder, pageUrl);
     folder.saveNetwork({ ...network, settings: { ...network.settings, [pageUrlVariable]: pageUrl } });
     const pageHosts = folder.admittedHosts(Date.now()).filter(({ pageKey }) => pageKey !== null);
     const outcome = await changeHosts(pageHosts, { cluster: network.cluster, pageUrl }, sshUser);

@@ -2,17 +2,18 @@
 import { printable, printableJson } from '@starling/contract';
 import type { PolicyResponse } from '@starling/monitor/api';
 import { policySchema } from '@starling/monitor/policy';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { commandName } from '../../installation.ts';
 import { formatPolicyProgress } from '../policy/progress.ts';
 import { jsonFlag } from '../../terminal.ts';
 import { CommandError, commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const policy = defineCommand({
   name: 'policy',
   group: 'Configuration',
+  rank: 2,
   summary: 'print the policy in force, with its comments',
   details: 'The text goes to standard output, so it can be saved and edited. Its version goes to standard error.',
   examples: ['policy', 'policy --schema'],
@@ -27,7 +28,7 @@ export const policy = defineCommand({
       process.stdout.write(`${JSON.stringify(policySchema(), null, 2)}\n`);
       return commandExitCodes.done;
     }
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.ask('getPolicy');
     if (json) {
       process.stdout.write(`${printableJson(answer)}\n`);

@@ -1,11 +1,11 @@
 /** `starling rules`: the rules of a node, and what each of them matches now. */
 import { printable } from '@starling/contract';
 import type { RuleInfo, RulesResponse } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 import { removeRuleCommand, setRuleCommand } from '../policy/rule-edits.ts';
 
 /** Maximum number of series shown for one rule, without --all. */
@@ -25,7 +25,7 @@ export const rules = defineCommand({
   },
   subcommands: [setRuleCommand, removeRuleCommand],
   async run({ node, all, json, ...target }): Promise<number> {
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     const answer = await api.ask('listRules', { node: node || undefined });
     printResult(json, answer, formatRules(answer, all));
     return answer.detail === 'none' ? commandExitCodes.error : commandExitCodes.done;

@@ -1,7 +1,6 @@
 /** `starling silence`: mutes notifications for a time, and lists and cancels silences. */
 import { describePerson, printable } from '@starling/contract';
 import type { SilencesResponse } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags, requestIdFlag } from '../../gateway-client.ts';
 import { commandName } from '../../installation.ts';
@@ -9,6 +8,7 @@ import { findTeam, silenceLabelOf, teamFlags } from '../team-filter.ts';
 import { jsonFlag, printResult, timeOf } from '../../terminal.ts';
 import { readStart } from '../../time-flags.ts';
 import { commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 export const silenceCommand = defineCommand({
   name: 'silence',
@@ -67,7 +67,7 @@ export const silenceCommand = defineCommand({
     const fields = Object.fromEntries(given);
     checkUsage(action, id, fields);
     if (fields['start'] !== undefined) fields['start'] = readStart(fields['start'], Date.now());
-    const api = await ApiClient.open({ url, dir, from });
+    const api = await MonitorClient.open({ url, dir, from });
     await findTeam(api, { namespace, selector });
     const operations = { list: 'listSilences', cancel: 'cancelSilence' } as const;
     const answer = await (action === 'add'

@@ -8,9 +8,10 @@ import { groupFindings } from '@starling/monitor/core/causes/grouping';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { quietIf } from '@starling/monitor/core/findings/quiet';
 import { expect, it, vi } from 'vitest';
+import { formatTcpPeers } from '../../commands/status.ts';
 import { fetchReplicaCpu } from '../../member-table.ts';
 import { formatStatusOfOne } from '../status-of-one.ts';
-import { formatStatus, formatTcpPeers } from './status.ts';
+import { formatStatus } from './status.ts';
 
 const id = 'ab'.repeat(32);
 const node = (name: string): NodeSummary => ({

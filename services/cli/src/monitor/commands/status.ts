@@ -1,22 +1,13 @@
-/** `starling status`: whether the network is whole, what needs attention, and a table of the nodes. */
+/** Extends `starling status` by what needs attention, and by the status of one machine, one service or one team. */
 import {
   compareNames,
-  describeMixedVersions,
   describeTelemetryOnly,
-  disagreementText,
-  fallbackText,
-  type GatewayStatus,
   groupBy,
-  groupByVersion,
-  nounOfMembers,
   listOf,
   paths,
-  type PeersResponse,
   printable,
   printableJson,
-  tcpReasonTexts,
 } from '@starling/contract';
-import { type MonitorDisagreement, type MonitorNodesResponse, monitorSchemas } from '@starling/monitor/api';
 import {
   countGaps,
   describeAcknowledgement,
@@ -33,48 +24,44 @@ import {
   groupByIncident,
   headlineOf,
   linesOfRow,
+  type MonitorDisagreement,
+  type MonitorNodesResponse,
+  monitorSchemas,
   namesOfAffected,
   rowsOfIncident,
   sortFindings,
 } from '@starling/monitor/api';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { runningElsewhere, withOtherSides } from '@starling/monitor/members/links/other-sides';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
+import { explainFallback, formatMembers, formatTcpPeers, maxRows, statusDeclaration } from '../../commands/status.ts';
 import { fetchFrom, isHostFolder, queryFlags } from '../../gateway-client.ts';
-import { fetchReplicaCpu, formatMemberTable } from '../../member-table.ts';
+import { fetchReplicaCpu } from '../../member-table.ts';
 import { formatTable } from '../../table.ts';
 import { findTeam, type Team, teamFlags } from '../team-filter.ts';
-import { coloured, printResult, timeOf } from '../../terminal.ts';
+import { coloured } from '../colours.ts';
+import { printResult, timeOf } from '../../terminal.ts';
 import { CommandError, commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 import { printStatusOfOne } from '../status-of-one.ts';
 
-/** Rows of the table without `--all`. */
-const maxRows = 30;
 const maxLinesOfCause = 5;
 const indent = ' '.repeat(12);
 
 export const status = defineCommand({
-  name: 'status',
-  group: 'Every day',
-  summary: 'show whether the network is whole, and what needs attention',
+  ...statusDeclaration,
   details:
     'With a name, it shows one machine or service, who needs it and what it needs. The exit code is 3 if something needs attention, or if the node runs with telemetry only and cannot know; notes leave it at 0.',
   examples: ['status --url http://127.0.0.1:8080', 'status db-1', 'status --namespace shop'],
   arguments: { name: { help: 'the name of a machine, check, job or systemd unit' } },
-  flags: {
-    ...queryFlags,
-    ...teamFlags,
-    all: { help: `list all nodes, not only the first ${maxRows}` },
-    json: { help: 'print JSON' },
-  },
+  flags: { ...queryFlags, ...teamFlags, ...statusDeclaration.flags },
   async run({ name, url, from, all, json, dir, namespace, selector }): Promise<number> {
     if (name !== undefined && (namespace ?? selector) !== undefined)
       throw new UsageError('Give either a name, or --namespace and --selector.');
-    const api = await ApiClient.open({ url, dir, from });
+    const api = await MonitorClient.open({ url, dir, from });
     const team = await findTeam(api, { namespace, selector });
     const answer = await api.ask('listNodes');
-    if (from === undefined && !isHostFolder(api.url)) await explainFallback(api.url, answer.asOf.time);
+    if (from === undefined) await explainFallback(api.url, answer.asOf.time);
     // A node with telemetry only computes no findings, and must not look healthy.
     const own = answer.findings ?? findingsOf(answer);
     const disagreement = await fetchDisagreement(api.url, answer);
@@ -124,7 +111,7 @@ async function fetchDisagreement(
 }
 
 /** Returns the line that says what a green answer covers, or null if the node does not tell. */
-async function fetchScope(api: ApiClient): Promise<string | null> {
+async function fetchScope(api: MonitorClient): Promise<string | null> {
   const coverage = await api.ask('getCoverage').catch(() => null);
   if (coverage === null) return null;
   const count = countGaps(coverage);
@@ -132,42 +119,26 @@ async function fetchScope(api: ApiClient): Promise<string | null> {
   return `Watched: ${coverage.watched.join(', ')}. ${count === 0 ? '' : '"starling doctor" lists '}${describeGapCount(count, coverage.isStarting)}.${notice}`;
 }
 
-/** Says on stderr whose view it is while the designated node does not answer. */
-async function explainFallback(gateway: string, now: string): Promise<void> {
-  const { fallback } = await fetchFrom<GatewayStatus>(gateway, paths.gateway, monitorSchemas.gatewayStatus);
-  if (fallback !== null) process.stderr.write(`${fallbackText(fallback, (iso) => timeOf(iso, now))}\n`);
-}
-
 /**
  * The answer in one sentence, what needs attention, and at most `rows` nodes by name. Nodes choose their names, so control
  * characters are replaced.
  */
 export function formatStatus(
-  { asOf, agreement, nodes }: MonitorNodesResponse,
+  answer: MonitorNodesResponse,
   findings: readonly Finding[],
   rows: number,
   disagreement: MonitorDisagreement | null = null,
   scope: string | null = null,
   replicaCpu: ReadonlyMap<string, number> = new Map(),
 ): string {
+  const { asOf, nodes } = answer;
   const cutOff = runningElsewhere({ asOf, nodes }, disagreement);
-  const agreeing = `${agreement.agreeing} of ${agreement.total} views`;
-  const consensus =
-    disagreement === null
-      ? `${agreeing} agree`
-      : `${agreeing} on its side agree\n${disagreementText(disagreement, (iso) => timeOf(iso, asOf.time))}`;
   const attention = attentionLines(findings, asOf.time);
-  const sorted = [...nodes].sort(compareNames);
-  const omitted = Math.max(0, nodes.length - rows);
-  const versions = describeMixedVersions(groupByVersion(nodes), nodes);
   return [
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
     scope === null ? '' : `${printable(scope)}\n`,
     ...(attention.length === 0 ? [] : ['\n', ...attention]),
-    `\n${formatMemberTable(sorted.slice(0, rows), cutOff, replicaCpu)}`,
-    omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
-    versions === null ? '' : `\n${versions}\n`,
-    `\nAnswered by the ${nounOfMembers(nodes.filter(({ id }) => id === asOf.node))} ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,
+    formatMembers(answer, rows, { disagreement, cutOff, replicaCpu }),
   ].join('');
 }
 
@@ -243,14 +214,4 @@ function silenceLines(group: readonly Finding[], now: string): string {
     );
   });
   return lines.map((line) => `${indent}${line}\n`).join('');
-}
-
-/** A line for each connection of the answering node that uses TCP instead of QUIC. */
-export function formatTcpPeers({ asOf, peers }: PeersResponse): string {
-  const lines = peers.flatMap(({ id, name, tcpReason }) =>
-    tcpReason === undefined
-      ? []
-      : `${printable(asOf.name)} is connected to ${printable(name ?? id)} over TCP: ${tcpReasonTexts[tcpReason]}.\n`,
-  );
-  return lines.join('');
 }

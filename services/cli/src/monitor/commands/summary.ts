@@ -8,18 +8,20 @@ import {
   summarySentenceOf,
   titleOfEntry,
 } from '@starling/monitor/api';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { queryFlags } from '../../gateway-client.ts';
 import { formatTable } from '../../table.ts';
-import { coloured, jsonFlag, printResult } from '../../terminal.ts';
+import { coloured } from '../colours.ts';
+import { jsonFlag, printResult } from '../../terminal.ts';
 import { commandExitCodes, UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 const typeWords = { note: 'note', change: 'change', machine: 'machine', gap: 'no data' } as const;
 
 export const summaryCommand = defineCommand({
   name: 'summary',
   group: 'Every day',
+  rank: 2,
   summary: 'say what happened last night, or in another span of time',
   details:
     'It lists incidents, changes, machines that came or went, and the times without data. Times are local; TZ chooses another zone. A night lasts from 18:00 to 09:00.',
@@ -39,7 +41,7 @@ export const summaryCommand = defineCommand({
     const read = readSpan(words, nowMs);
     if (!read.ok) throw new UsageError(`${printable(read.reason)}.`);
     const { fromMs, toMs } = read.value;
-    const api = await ApiClient.open(target);
+    const api = await MonitorClient.open(target);
     // Without an end, the node's clock decides, which may be behind this clock.
     const to = toMs === nowMs ? undefined : new Date(toMs).toISOString();
     const answer = await api.ask('getSummary', { from: new Date(fromMs).toISOString(), to });

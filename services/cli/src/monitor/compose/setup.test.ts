@@ -14,7 +14,8 @@ import { shortFingerprintOf } from '../../hosts/root-steps.ts';
 import { readChoices } from './choices.ts';
 import { storeSettings } from '../../compose/closed-ports.ts';
 import { safeListenHost } from '../../hosts/page-exposure.ts';
-import { assignEditorFiles, assignFiles, composeOwners } from '../../compose/permissions.ts';
+import { assignFiles, composeOwners } from '../../compose/permissions.ts';
+import { assignEditorFiles } from './editor-files.ts';
 import { setUpHost } from './setup.ts';
 
 const notify = 'ntfy:https://ntfy.example/secret-topic';

@@ -5,13 +5,14 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { clusterPaths } from '../../cluster/cluster-paths.ts';
 import { freePorts } from '../../cluster/free-ports.ts';
+import { shopPaths } from './demo-shop.ts';
 
 it('a service of the shop fails with a line in its log, hangs, and answers again', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-shop-'));
-  const { shopProgram } = clusterPaths(folder);
+  const { program } = shopPaths(clusterPaths(folder));
   const [port] = await freePorts(1);
   const env = { NAME: 'database', ADDRESS: '127.0.0.1', PORT: String(port), FAULT_FILE: join(folder, 'fault') };
-  const service = spawn(process.execPath, [shopProgram], { env });
+  const service = spawn(process.execPath, [program], { env });
   onTestFinished(() => {
     service.kill();
     rmSync(folder, { recursive: true });

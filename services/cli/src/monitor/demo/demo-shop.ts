@@ -4,8 +4,11 @@
  * systems have only 127.0.0.1, so the shop belongs to no node there, and only its checks find a fault.
  */
 import { createConnection } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { packageRoot } from '../../installation.ts';
 import { CommandError } from '../../usage.ts';
+import type { ClusterPaths } from '../../cluster/cluster-paths.ts';
 import { freePorts, portErrorCode } from '../../cluster/free-ports.ts';
 import type { ServiceProcess } from '../../cluster/service-process.ts';
 
@@ -18,8 +21,13 @@ export interface ShopService {
   readonly needs: readonly string[];
 }
 
-/** How a running service of the shop misbehaves. */
-export type ShopFault = 'hang' | 'fail' | 'checkout';
+export interface ShopPaths {
+  readonly program: string;
+  readonly policy: string;
+  readonly accessLog: string;
+  /** A service of the shop reads the fault that it shall show from this file. */
+  readonly faultOf: (service: string) => string;
+}
 
 const design = [
   { name: 'shop', node: 'node-2', port: 8800, needs: ['app-1', 'app-2'] },
@@ -29,6 +37,15 @@ const design = [
 ] as const;
 const minNodes = 5;
 const startTimeoutMs = 30_000;
+
+export function shopPaths({ state }: ClusterPaths): ShopPaths {
+  return {
+    program: join(packageRoot, 'services', 'cli', 'bin', 'shop-service.mjs'),
+    policy: join(state, 'policy.yaml'),
+    accessLog: join(state, 'shop-access.log'),
+    faultOf: (service) => join(state, `${service}.fault`),
+  };
+}
 
 /** Chooses addresses and ports. An address contains the port of the web UI, so that two demos never share an address. */
 export async function planShop(nodeCount: number, uiPort: number): Promise<ShopService[]> {

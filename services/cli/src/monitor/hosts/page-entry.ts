@@ -8,7 +8,6 @@ import {
   pageKind,
 } from '@starling/monitor/alerting/notifications/page-record';
 import { signEntry } from '@starling/gossip/format';
-import { ApiClient } from '../../api-client.ts';
 import { useGateway } from '../../gateway-client.ts';
 import { commandName } from '../../installation.ts';
 import { readSavedGateway, saveGateway } from '../../saved-gateway.ts';
@@ -21,12 +20,13 @@ import { hostOf, isLoopbackUrl, pageUrlVariable } from '../../hosts/page-address
 import { opensPortByDefault } from '../../hosts/page-exposure.ts';
 import { hostOfDestination } from '../../hosts/seeds.ts';
 import { readRemoteToken, resolveSshAlias } from '../../hosts/ssh.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 const gatewayPort = 8_080;
 const loopbackPageUrl = `http://127.0.0.1:${gatewayPort}/`;
 
 /** Signs the address, retires the addresses that the folder or the network has had, and spreads the entry. */
-export async function announcePage(api: ApiClient, folder: OperatorFolder, url: string): Promise<PageResponse> {
+export async function announcePage(api: MonitorClient, folder: OperatorFolder, url: string): Promise<PageResponse> {
   const network = folder.network();
   // The new entry takes over parts of the previous entry, so a node must not be able to invent that entry.
   const [previous] = verifiedEntries(pageKind, (await api.ask('getPage')).entries, network);
@@ -90,7 +90,7 @@ export async function adoptPage(
     // On a joined host, commands ask the node of that host, and keep doing so.
     if (readSavedGateway(folder) === null && !new HostFolder().has('node')) saveGateway(folder, gateway);
     if (folder.invitations().some(({ name }) => name !== host.name))
-      await announcePage(new ApiClient(useGateway(gateway)), folder, url);
+      await announcePage(new MonitorClient(useGateway(gateway)), folder, url);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     lines.push(`Hosts that joined earlier have not learned the address: ${error.message}`);

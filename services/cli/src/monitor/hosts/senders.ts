@@ -1,12 +1,12 @@
 /** Learns from the running network which hosts send notifications, and decides whether an invited host joins them. */
 import { listOf, printable } from '@starling/contract';
-import { ApiClient } from '../../api-client.ts';
 import { useGateway } from '../../gateway-client.ts';
 import { commandName } from '../../installation.ts';
 import { readSavedGateway } from '../../saved-gateway.ts';
 import type { OperatorFolder } from '../../hosts/operator-folder.ts';
+import { MonitorClient } from '../monitor-client.ts';
 import { invitedSenders, savedReceivers, wantedSenders } from './receivers.ts';
-import { type Ask, openSeedApis, seedApiUrls } from '../../hosts/seed-api.ts';
+import { type Ask, openSeedApis, seedApiUrls } from './seed-api.ts';
 
 export interface NetworkSenders {
   /** The name of the node that has answered. */
@@ -43,7 +43,7 @@ export async function askNetworkForSenders(
 ): Promise<NetworkSenders | null> {
   const askGateway = async (): Promise<NetworkSenders | null> => {
     const gateway = readSavedGateway(folder);
-    return gateway && fetchSenders((id) => new ApiClient(useGateway(gateway)).ask(id));
+    return gateway && fetchSenders((id) => new MonitorClient(useGateway(gateway)).ask(id));
   };
   const askSeeds = async (): Promise<NetworkSenders> =>
     Promise.any((await openSeedApis(folder, seedUrls)).map(fetchSenders));

@@ -13,7 +13,6 @@ import {
   policyEntryKey,
   policyKind,
 } from '@starling/monitor/policy';
-import type { ApiClient } from '../../api-client.ts';
 import type { Values } from '../../command.ts';
 import { gatewayFlags } from '../../gateway-client.ts';
 import { OperatorFolder, operatorFlags } from '../../hosts/operator-folder.ts';
@@ -21,6 +20,7 @@ import { awaitConfirmations, formatEntry, verifiedEntries } from '../../signed-e
 import { jsonFlag, linePrinter } from '../../terminal.ts';
 import { confirm } from '../../confirm.ts';
 import { CommandError, commandExitCodes } from '../../usage.ts';
+import type { MonitorClient } from '../monitor-client.ts';
 import { describeDifference } from './difference.ts';
 import { formatPolicyProgress, isAppliedEverywhere } from './progress.ts';
 import { compareZoneRules } from './zone-rules.ts';
@@ -64,7 +64,7 @@ export async function reportOffline(policy: Policy, isJson: boolean): Promise<vo
  */
 export async function applyPolicy(
   planned: PlannedPolicy,
-  api: ApiClient,
+  api: MonitorClient,
   before: PolicyResponse,
   { 'dry-run': isDryRun, force, dir, json }: ApplyFlags,
 ): Promise<number> {
@@ -125,7 +125,7 @@ export function policyFileError({ asOf, origin, helmRelease, pending }: PolicyRe
 
 async function signAndSend(
   { policy, additions, hasFewerAdditions = false }: PlannedPolicy,
-  api: ApiClient,
+  api: MonitorClient,
   before: PolicyResponse,
   folder: OperatorFolder,
 ): Promise<PolicyResponse> {
@@ -171,7 +171,7 @@ function printLines(isJson: boolean, lines: readonly string[]): void {
 }
 
 /** Returns undefined if the node cannot list the receivers, as a node with telemetry only cannot. */
-async function receiverNames(api: ApiClient): Promise<string[] | undefined> {
+async function receiverNames(api: MonitorClient): Promise<string[] | undefined> {
   const answer = await api.ask('listReceivers').catch(() => undefined);
   return answer?.receivers.filter(({ senders }) => senders.length > 0).map(({ name }) => name);
 }

@@ -13,7 +13,6 @@ import {
   unpackPolicy,
 } from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
-import type { ApiClient } from '../../api-client.ts';
 import { clusterPaths } from '../../cluster/cluster-paths.ts';
 import { sendControlRequest } from '../../cluster/control.ts';
 import type { Values } from '../../command.ts';
@@ -22,6 +21,7 @@ import { OperatorFolder } from '../../hosts/operator-folder.ts';
 import { verifiedEntries } from '../../signed-entries.ts';
 import { linePrinter, printResult } from '../../terminal.ts';
 import { CommandError, commandExitCodes } from '../../usage.ts';
+import type { MonitorClient } from '../monitor-client.ts';
 import { applyFlags, applyPolicy, type PlannedPolicy, policyFileError } from './applying.ts';
 import { describeDifference } from './difference.ts';
 import { readPolicyFile } from './policy-file.ts';
@@ -40,7 +40,7 @@ export type EditFlags = Values<Record<never, never>, typeof editFlags>;
  * @throws CommandError
  */
 export async function editPolicy(
-  api: ApiClient,
+  api: MonitorClient,
   { file, ...flags }: EditFlags,
   edit: (policy: Policy) => Promise<Result<Policy>>,
   printedEdit?: PolicyEdit,
@@ -99,7 +99,7 @@ async function refuseEditOfHelm(
 }
 
 /** Returns the policy file of the demo in this folder, if that demo has given the answer. */
-async function demoPolicyFile(api: ApiClient, { installation }: PolicyResponse): Promise<string | null> {
+async function demoPolicyFile(api: MonitorClient, { installation }: PolicyResponse): Promise<string | null> {
   if (installation !== 'demo') return null;
   const answer = await sendControlRequest(clusterPaths().control, { command: 'policy-file', node: null }).catch(
     () => null,

@@ -2,10 +2,10 @@
 import { patternsOf, printable, readFilter } from '@starling/contract';
 import type { RuleFields } from '@starling/monitor/api';
 import { removeRule, setRule } from '@starling/monitor/policy';
-import { ApiClient } from '../../api-client.ts';
 import { defineCommand } from '../../command.ts';
 import { editFlags, editPolicy } from './editing.ts';
 import { UsageError } from '../../usage.ts';
+import { MonitorClient } from '../monitor-client.ts';
 
 const name = { help: 'the name of the rule', required: true } as const;
 
@@ -57,7 +57,7 @@ export const setRuleCommand = defineCommand({
     }).filter(([, value]) => value !== undefined);
     if (given.length === 0) throw new UsageError('set needs a field of the rule, such as --above.');
     const fields = Object.fromEntries(given) as RuleFields;
-    return editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => setRule(policy, ruleName, fields), {
+    return editPolicy(await MonitorClient.openAsOperator(flags), flags, (policy) => setRule(policy, ruleName, fields), {
       action: 'set-rule',
       name: ruleName,
       fields,
@@ -72,7 +72,7 @@ export const removeRuleCommand = defineCommand({
   arguments: { name },
   flags: editFlags,
   run: async ({ name: ruleName, ...flags }): Promise<number> =>
-    editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => removeRule(policy, ruleName), {
+    editPolicy(await MonitorClient.openAsOperator(flags), flags, (policy) => removeRule(policy, ruleName), {
       action: 'remove-rule',
       name: ruleName,
     }),

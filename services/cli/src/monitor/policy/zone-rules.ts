@@ -1,10 +1,10 @@
 /** Finds the senders that would open a maintenance window at another time than this computer expects. */
 import { listOf } from '@starling/contract';
 import { type Policy, type PolicyStatus, zoneRulesDigestOf } from '@starling/monitor/policy';
-import type { ApiClient } from '../../api-client.ts';
+import type { MonitorClient } from '../monitor-client.ts';
 
 /** Call it once the nodes have confirmed the policy. An absent sender is not compared. */
-export async function compareZoneRules(policy: Policy, api: ApiClient): Promise<string[]> {
+export async function compareZoneRules(policy: Policy, api: MonitorClient): Promise<string[]> {
   if (policy.windows.length === 0) return [];
   const answer = await api.ask('listReceivers').catch(() => null);
   const names = [...new Set(answer?.receivers.flatMap(({ senders }) => senders))].sort();

@@ -4,11 +4,11 @@ import { formatSpiffeId } from '@starling/gossip/format';
 import { type MonitorAnswers, monitorRoutes } from '@starling/monitor/api';
 import { readRoots } from '@starling/runtime/certificates';
 import { makeLeaf } from '@starling/network/issuance';
-import { readRoot } from '../authority/authority.ts';
-import { seedsAsTargets } from './addresses.ts';
-import { makeLeafKey, publicKeyInfoOf } from './keys.ts';
-import { requestMember } from './member-request.ts';
-import type { OperatorFolder } from './operator-folder.ts';
+import { readRoot } from '../../authority/authority.ts';
+import { seedsAsTargets } from '../../hosts/addresses.ts';
+import { makeLeafKey, publicKeyInfoOf } from '../../hosts/keys.ts';
+import { requestMember } from '../../hosts/member-request.ts';
+import type { OperatorFolder } from '../../hosts/operator-folder.ts';
 
 /** Requests a route that has no parameters. */
 export type Ask = <Id extends 'listNodes' | 'listReceivers'>(operationId: Id) => Promise<MonitorAnswers[Id]>;
