@@ -57,7 +57,9 @@ export function httpApiPage(): string {
       description.replaceAll('<', '&lt;'),
     ]),
   );
-  const errors = Object.entries(problems).map(([name, { status, title }]) => [String(status), code(name), title]);
+  const errors = Object.entries(problems)
+    .toSorted(([a, first], [b, second]) => first.status - second.status || a.localeCompare(b, 'en'))
+    .map(([name, { status, title }]) => [String(status), code(name), title]);
   return page(
     'HTTP API',
     `A node serves its view as JSON at \`STARLING_API_LISTEN\`, to clients with a certificate of the cluster. The gateway serves
