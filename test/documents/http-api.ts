@@ -1,6 +1,6 @@
 /** Generates docs/reference/http-api.md from the route table. */
 import { type ApiRoute, paths, problems } from '@starling/contract';
-import { apiDescription, monitorRoutes } from '@starling/monitor/api';
+import { apiDescription, monitorProblems, monitorRoutes } from '@starling/monitor/api';
 import { describeApi } from '../../services/node/src/api/openapi.ts';
 import { code, page, table } from './markdown.ts';
 
@@ -57,7 +57,7 @@ export function httpApiPage(): string {
       description.replaceAll('<', '&lt;'),
     ]),
   );
-  const errors = Object.entries(problems)
+  const errors = Object.entries({ ...problems, ...monitorProblems })
     .toSorted(([a, first], [b, second]) => first.status - second.status || a.localeCompare(b, 'en'))
     .map(([name, { status, title }]) => [String(status), code(name), title]);
   return page(

@@ -1,7 +1,6 @@
 /** Compares the findings that a node once reported with its past: with `?at=` and with its events. */
 import type { EventsResponse } from '@starling/contract';
-import type { MonitorNodesResponse } from '@starling/monitor/api';
-import type { FindingsResponse } from '@starling/monitor/api';
+import type { FindingsResponse, MonitorNodesResponse } from '@starling/monitor/api';
 
 /** The event types that stand for a finding, by the id of the finding. All other findings are named in `conditions`. */
 const eventTypes: Readonly<Record<string, readonly string[]>> = {

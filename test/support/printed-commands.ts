@@ -4,8 +4,13 @@
  */
 import { execFileSync } from 'node:child_process';
 import type { CommandInput, EditInstructions, Installation } from '@starling/contract';
-import { monitorStepsFor, type MonitorTask } from '@starling/monitor/api';
-import { exampleReceiver, instructionsFor, type PolicyEdit } from '@starling/monitor/api';
+import {
+  exampleReceiver,
+  instructionsFor,
+  monitorStepsFor,
+  type MonitorTask,
+  type PolicyEdit,
+} from '@starling/monitor/api';
 import { readPolicy, ruleSettingsOf } from '@starling/monitor/policy';
 import { expect } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** Every error response of a node or the gateway (RFC 9457). */
+/** The error responses of a node and the gateway (RFC 9457). */
 import type { Problem } from './types.ts';
 
 export const problems = {
@@ -11,22 +11,11 @@ export const problems = {
   'unknown-node': { status: 404, title: 'Node not found' },
   'unknown-metric': { status: 404, title: 'Metric not found' },
   'unknown-kind': { status: 404, title: 'Record kind not found' },
-  'unknown-incident': { status: 404, title: 'Incident not found' },
-  'unknown-check': { status: 404, title: 'Check not found' },
-  'unknown-silence': { status: 404, title: 'Silence not found' },
-  'unknown-expectation': { status: 404, title: 'Expectation not found' },
   'unknown-target': { status: 404, title: 'Target not found' },
   'telemetry-only': { status: 404, title: 'Node runs with telemetry only' },
   'ambiguous-name': { status: 409, title: 'Several nodes match' },
-  'edit-conflict': { status: 409, title: 'Changed by somebody else' },
   'not-failed': { status: 409, title: 'Node has not failed' },
-  'silence-rejected': { status: 409, title: 'Silence not accepted' },
-  'note-rejected': { status: 409, title: 'Note not accepted' },
-  'policy-rejected': { status: 409, title: 'Policy not accepted' },
-  'retirement-rejected': { status: 409, title: 'Retirement not accepted' },
   'revocation-rejected': { status: 409, title: 'Revocation not accepted' },
-  'trial-rejected': { status: 409, title: 'Trial of a check not accepted' },
-  'page-rejected': { status: 409, title: 'Address of the web UI not accepted' },
   'seeds-rejected': { status: 409, title: 'Seeds not accepted' },
   'sign-out-rejected': { status: 409, title: 'Sign-out not accepted' },
   'method-not-allowed': { status: 405, title: 'Method not allowed' },
@@ -44,14 +33,21 @@ export const problems = {
 
 export type ProblemName = keyof typeof problems;
 
+/** A row of `problems`, or of a plug-in's table, with its name. */
+export interface ProblemKind {
+  readonly name: string;
+  readonly status: number;
+  readonly title: string;
+}
+
+function kindOf(kind: ProblemName | ProblemKind): ProblemKind {
+  return typeof kind === 'string' ? { name: kind, ...problems[kind] } : kind;
+}
+
 /** `detail` states what is wrong and how to fix it; `instance` is the path of the request. */
-export function problem(name: ProblemName, detail: string, instance?: string): Problem {
-  return {
-    type: `urn:starling:problem:${name}`,
-    ...problems[name],
-    detail,
-    ...(instance === undefined ? {} : { instance }),
-  };
+export function problem(kind: ProblemName | ProblemKind, detail: string, instance?: string): Problem {
+  const { name, status, title } = kindOf(kind);
+  return { type: `urn:starling:problem:${name}`, status, title, detail, ...(instance !== undefined && { instance }) };
 }
 
 export const problemMediaType = 'application/problem+json';
@@ -59,11 +55,14 @@ export const problemMediaType = 'application/problem+json';
 /** Thrown to refuse a request. The message is the `detail` of the response. */
 export class ProblemError extends Error {
   override readonly name = 'ProblemError';
-  readonly problem: ProblemName;
+  /** The name of the problem. */
+  readonly problem: string;
+  readonly kind: ProblemKind;
 
-  constructor(problem: ProblemName, detail: string) {
+  constructor(kind: ProblemName | ProblemKind, detail: string) {
     super(detail);
-    this.problem = problem;
+    this.kind = kindOf(kind);
+    this.problem = this.kind.name;
   }
 }
 
@@ -72,7 +71,7 @@ export class ProblemError extends Error {
  * internal errors (status 500), whose message the client does not get.
  */
 export function problemFromError(error: unknown, instance: string): Problem {
-  if (error instanceof ProblemError) return problem(error.problem, error.message, instance);
+  if (error instanceof ProblemError) return problem(error.kind, error.message, instance);
   const status = error instanceof Error && 'statusCode' in error ? Number(error.statusCode) : 500;
   if (!(status >= 400 && status < 500)) return problem('internal-error', 'See the log of the server.', instance);
   return problem(status === 413 ? 'too-large' : 'malformed-request', (error as Error).message, instance);

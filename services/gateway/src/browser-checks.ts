@@ -2,8 +2,7 @@
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { type ApiRoute, ProblemError, hostName, pageOriginHeader, paths, streamKeyHeader } from '@starling/contract';
-import { monitorRoutes } from '@starling/monitor/api';
-import { monitorPaths } from '@starling/monitor/api';
+import { monitorPaths, monitorRoutes } from '@starling/monitor/api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isSameSecret, sign } from './token.ts';
 

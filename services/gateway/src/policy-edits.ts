@@ -4,7 +4,7 @@
  */
 import { ProblemError } from '@starling/contract';
 import { identityOf, RememberedResults } from '@starling/http';
-import { monitorPaths, type PolicyResponse } from '@starling/monitor/api';
+import { monitorPaths, monitorProblem, type PolicyResponse } from '@starling/monitor/api';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { askEditor, hasEditor } from './editor-client.ts';
 import { ask, idempotencyHeaderOf, passOn, querystring } from './proxy.ts';
@@ -31,7 +31,7 @@ export function addPolicyEdits(
   let waiting = 0;
   const inTurn = async <Result>(work: () => Promise<Result>): Promise<Result> => {
     if (waiting >= maxWaitingEdits)
-      throw new ProblemError('policy-rejected', 'Too many edits are waiting. Nothing was changed, so try again.');
+      throw monitorProblem('policy-rejected', 'Too many edits are waiting. Nothing was changed, so try again.');
     waiting += 1;
     const done = previous.then(work).finally(() => (waiting -= 1));
     previous = done.catch(() => undefined);
@@ -42,7 +42,7 @@ export function addPolicyEdits(
     { schema },
     async (request, reply) => {
       if (!hasEditor(socketPath))
-        throw new ProblemError(
+        throw monitorProblem(
           'policy-rejected',
           'This gateway has no policy editor. Use "starling mute", "starling check" or "starling rules set".',
         );
@@ -67,7 +67,6 @@ async function signEdit(socketPath: string, target: Target, edit: string): Promi
     throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
   const { source, entry = null, received = null } = policy;
   const answer = await askEditor(socketPath, { edit, source, entry, received });
-  if (!answer.ok)
-    throw new ProblemError(answer.isConflict === true ? 'edit-conflict' : 'policy-rejected', answer.reason);
+  if (!answer.ok) throw monitorProblem(answer.isConflict === true ? 'edit-conflict' : 'policy-rejected', answer.reason);
   return answer.entry === null ? null : new URLSearchParams({ entry: answer.entry, replaces: received ?? '' });
 }

@@ -1,7 +1,6 @@
 /** What each side of a partition knows that another side may lack. */
 import type { NodeStatus } from '@starling/contract';
-import { type MonitorDisagreement, monitorSchemas } from '@starling/monitor/api';
-import { type Finding, isLossOfAllSenders } from '@starling/monitor/api';
+import { type Finding, isLossOfAllSenders, type MonitorDisagreement, monitorSchemas } from '@starling/monitor/api';
 
 export interface SideView {
   /** The name of the target. */

@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { ProblemError, hostName, isLoopbackName, problems } from '@starling/contract';
+import { ProblemError, hostName, isLoopbackName } from '@starling/contract';
 import { chunksInSlices, type HostPort } from '@starling/runtime';
 import { ConnectionLimiter } from './connection-limiter.ts';
 import { checkLoopbackHost, checkRepeatedHeaders } from './host-check.ts';
@@ -128,7 +128,7 @@ function withCharset(contentType: string): string {
 }
 
 function answerOfError(error: unknown): Answer {
-  const status = error instanceof ProblemError ? problems[error.problem].status : 500;
+  const status = error instanceof ProblemError ? error.kind.status : 500;
   return { status, body: `${error instanceof Error ? error.message : String(error)}\n` };
 }
 

@@ -1,7 +1,6 @@
 /** The routes as doors: the route table of the API, the gateway's own paths, and the paths that the metrics ports list. */
 import { paths } from '@starling/contract';
-import { monitorRoutes } from '@starling/monitor/api';
-import { monitorPaths } from '@starling/monitor/api';
+import { monitorPaths, monitorRoutes } from '@starling/monitor/api';
 import { pathsToRead } from '../scale/reads.mjs';
 
 /** These routes take an entry that the operator has signed, so the named command opens them. */

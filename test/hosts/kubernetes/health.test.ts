@@ -3,8 +3,7 @@
  * hit every other test, so this file runs alone. The file leaves the cluster with node-1 to node-3 in working order.
  */
 import { join } from 'node:path';
-import type { MonitorNodesResponse } from '@starling/monitor/api';
-import type { Finding, GraphResponse, WorkloadsResponse } from '@starling/monitor/api';
+import type { Finding, GraphResponse, MonitorNodesResponse, WorkloadsResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { browserSkipReason } from '../../processes/ui/browser.ts';
 import {

@@ -1,8 +1,7 @@
 /** The DaemonSet on three machines that fill up, hang, shut down, come and go. At the end, node-3 is gone. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MonitorNodesResponse } from '@starling/monitor/api';
-import type { Finding } from '@starling/monitor/api';
+import type { Finding, MonitorNodesResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Chat, openChat } from './support/chat.ts';
 import { chart, helm, isReady, kubectl, podOnMachine, root, run } from './support/kubectl.ts';

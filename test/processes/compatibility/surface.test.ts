@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { problems } from '@starling/contract';
-import { monitorSchemas } from '@starling/monitor/api';
+import { monitorProblems, monitorSchemas } from '@starling/monitor/api';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { loadAllCommands } from '../../../services/cli/src/all-commands.ts';
 import { exitCodes } from '../../../services/network/src/errors.ts';
@@ -151,7 +151,7 @@ const parts: Record<string, () => Promise<string[]> | string[]> = {
   command: commandLine,
   exit: exits,
   notification: notifications,
-  problem: () => Object.entries(problems).map(([name, { status }]) => `${name} ${status}`),
+  problem: () => Object.entries({ ...problems, ...monitorProblems }).map(([name, { status }]) => `${name} ${status}`),
   route: routes,
   setting: async () => [
     ...prefixed('node', optionsOf((await run(today.node, ['--help'])).stdout)),

@@ -1,6 +1,12 @@
 /** The features of a made-up node: the real finders and handlers, over the records that the made-up nodes publish. */
-import type { MonitorRouteHandlers } from '@starling/monitor/api';
-import type { CheckInfo, CheckResult, ChecksResponse, ListedWorkload, PodsResponse } from '@starling/monitor/api';
+import type {
+  CheckInfo,
+  CheckResult,
+  ChecksResponse,
+  ListedWorkload,
+  MonitorRouteHandlers,
+  PodsResponse,
+} from '@starling/monitor/api';
 import { type FinderView, finderViewOf } from '@starling/monitor/core/findings/finder';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import { fromHex } from '@starling/gossip';

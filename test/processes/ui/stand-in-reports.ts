@@ -1,6 +1,5 @@
 /** The real feature of reports on a made-up node. The node stores nothing, and its messages leave after half a minute. */
-import type { MonitorRouteHandlers } from '@starling/monitor/api';
-import { type CheckResult, startMsOf } from '@starling/monitor/api';
+import { type CheckResult, type MonitorRouteHandlers, startMsOf } from '@starling/monitor/api';
 import type { Findings } from '@starling/monitor/core/findings/findings';
 import { changesDuring } from '../../../services/monitor/src/past/changes/during.ts';
 import { reportsFeature } from '../../../services/monitor/src/past/reports/node.ts';

@@ -25,6 +25,7 @@ export * from './mutes.ts';
 export * from './owners.ts';
 export * from './policy-edits.ts';
 export * from './printed-commands.ts';
+export * from './problems.ts';
 export * from './quiet-reasons.ts';
 export * from './released-texts.ts';
 export * from './service-parts.ts';

@@ -1,10 +1,10 @@
 /** The present findings, and the incidents that this node has logged or that are in the signed histories of the nodes. */
-import { ProblemError } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import {
   type Finding,
   type IncidentResponse,
   type IncidentsResponse,
+  monitorProblem,
   type MonitorRouteHandlers,
   type WholeIncident,
   wholeIncidentsOf,
@@ -62,7 +62,7 @@ export function incidentHandlers(
       const exact = logged.find((incident) => incident.id === id);
       const incident = exact ?? findIncident(await networkIncidents(view, logged), id);
       if (incident === undefined)
-        throw new ProblemError(
+        throw monitorProblem(
           'unknown-incident',
           `${view.asOf().name} does not know this incident. Ask another node, or list the incidents with GET /v1/incidents.`,
         );

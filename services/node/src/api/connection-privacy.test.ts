@@ -6,8 +6,7 @@ import {
   type PeersResponse,
   type SnapshotMessage,
 } from '@starling/contract';
-import type { MonitorRouteHandlers } from '@starling/monitor/api';
-import { monitorPaths } from '@starling/monitor/api';
+import { monitorPaths, type MonitorRouteHandlers } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { clock, other, selfId, useApiRig } from '../../../../test/support/api-rig.ts';
 

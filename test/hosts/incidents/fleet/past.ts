@@ -1,7 +1,6 @@
 /** Checks that findings which a node once reported are also in its past: in `?at=` and in its events. */
 import { type EventsResponse, paths } from '@starling/contract';
-import type { MonitorNodesResponse } from '@starling/monitor/api';
-import type { FindingsResponse } from '@starling/monitor/api';
+import type { FindingsResponse, MonitorNodesResponse } from '@starling/monitor/api';
 import { eventually } from '../../../support/eventually.ts';
 import { findAbsentFromPast } from '../../../support/past.ts';
 

@@ -1,6 +1,5 @@
 /** Two teams, each with a namespace and a chat. A custom resource owns the pod of one, and a bare ReplicaSet the other's. */
-import type { MonitorNodesResponse } from '@starling/monitor/api';
-import type { PodsResponse } from '@starling/monitor/api';
+import type { MonitorNodesResponse, PodsResponse } from '@starling/monitor/api';
 import { expect } from 'vitest';
 import { type Chat, openChat } from './chat.ts';
 import { kubectl } from './kubectl.ts';

@@ -4,7 +4,7 @@
  */
 import { ProblemError } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import type { PageResponse } from '@starling/monitor/api';
+import { monitorProblem, type PageResponse } from '@starling/monitor/api';
 import { operatorKeySettings } from '@starling/network/replicated';
 import { readPageUrl, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
@@ -41,7 +41,7 @@ export async function learnPageAddress(
       replacePage: ({ query }) => {
         const reason = replica.add(parseEntry(query.entry));
         if (reason === null) return describe();
-        throw new ProblemError('page-rejected', `${context.self.name} rejects the address: ${reason}.`);
+        throw monitorProblem('page-rejected', `${context.self.name} rejects the address: ${reason}.`);
       },
     },
   };

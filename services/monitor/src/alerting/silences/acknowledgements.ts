@@ -12,6 +12,7 @@ import {
   groupByIncident,
   incidentLabelOf,
   maxSilenceTextBytes,
+  monitorProblem,
   type MonitorRouteHandlers,
   parseIncidentId,
   startMsOf,
@@ -104,7 +105,7 @@ export class Acknowledgements {
     for (const { cause } of replaces === undefined ? [] : incidents) {
       const present = printable(comments.get(cause.key) ?? '');
       if (present !== replaces && present !== given)
-        throw new ProblemError(
+        throw monitorProblem(
           'edit-conflict',
           `Somebody else has changed the comment to "${present}". Nothing was changed.`,
         );
@@ -130,7 +131,7 @@ export class Acknowledgements {
   readonly withdraw: MonitorRouteHandlers['withdrawAcknowledgement'] = ({ query: { name = '' }, client, person }) => {
     const { network, log } = this.#context;
     const causes = this.#incidentsNamed(name).flatMap(({ cause }) => (cause.acknowledged === undefined ? [] : cause));
-    if (causes.length === 0) throw new ProblemError('unknown-incident', `Nobody has acknowledged "${name}".`);
+    if (causes.length === 0) throw monitorProblem('unknown-incident', `Nobody has acknowledged "${name}".`);
     const expiresAtMs = this.#networkTimeMs + lifetimeMs;
     for (const cause of causes) {
       this.#put({ key: entryKeyOf(cause), expiresAtMs, value: encodeSilence(null) });
@@ -193,7 +194,7 @@ export class Acknowledgements {
     if (name === '') throw new ProblemError('malformed-request', 'Name an incident, or its machine or check.');
     const incidents = groupByIncident(findings()).filter((incident) => !incident.isQuiet && isNamed(incident, name));
     if (incidents.length === 0)
-      throw new ProblemError(
+      throw monitorProblem(
         'unknown-incident',
         `No open incident has the id, machine or check "${name}". "starling status" lists what is wrong.`,
       );

@@ -15,9 +15,8 @@
  * mute does (announcements.ts).
  */
 import { randomBytes } from 'node:crypto';
-import { ProblemError } from '@starling/contract';
 import type { EntryDraft } from '@starling/gossip/format';
-import type { MonitorRouteHandlers, Silence, SilencesResponse } from '@starling/monitor/api';
+import { monitorProblem, type MonitorRouteHandlers, type Silence, type SilencesResponse } from '@starling/monitor/api';
 import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
@@ -119,7 +118,7 @@ function put({ self }: Context, replica: Replica, draft: EntryDraft): void {
     rejection === 'full'
       ? `There are too many silences and acknowledgements. ${advice}`
       : `${rejection}: check the clock of ${self.name}.`;
-  throw new ProblemError('silence-rejected', detail);
+  throw monitorProblem('silence-rejected', detail);
 }
 
 function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRouteHandlers> {
@@ -144,7 +143,7 @@ function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRou
       const added = (): Silence[] => current().filter(({ id }) => id === key);
       if (added().length > 0) return answer(added());
       if (replica.entries().some((entry) => entry.key === key))
-        throw new ProblemError(
+        throw monitorProblem(
           'silence-rejected',
           `This request has added the silence ${key}, which has since been cancelled.`,
         );
@@ -175,7 +174,7 @@ function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRou
     cancelSilence: ({ params: { id }, client, person }) => {
       const silence = current().find((one) => one.id === id);
       if (silence === undefined)
-        throw new ProblemError('unknown-silence', `There is no silence ${id}. It may have ended.`);
+        throw monitorProblem('unknown-silence', `There is no silence ${id}. It may have ended.`);
       put(context, replica, { key: id, expiresAtMs: Date.parse(silence.until), value: encodeSilence(null) });
       log.info({ silence: id, client: client?.name, person }, 'Silence cancelled');
       return answer([silence]);

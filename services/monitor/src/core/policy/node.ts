@@ -15,7 +15,7 @@
  */
 import { ProblemError } from '@starling/contract';
 import { type NodeId, type ReplicatedEntry, runsMonitor } from '@starling/gossip/format';
-import type { PolicyResponse } from '@starling/monitor/api';
+import { monitorProblem, type PolicyResponse } from '@starling/monitor/api';
 import { type EntryRejection, operatorKeySettings, type Replica } from '@starling/network/replicated';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
@@ -205,7 +205,7 @@ function addEntry(
   if (entry === undefined || unpackPolicy(entry.value) === null)
     throw new ProblemError('malformed-request', 'The parameter "entry" needs a signed policy. Use starling apply.');
   const reject = (reason: string): ProblemError =>
-    new ProblemError('policy-rejected', `${self.name} rejects the policy: ${reason}.`);
+    monitorProblem('policy-rejected', `${self.name} rejects the policy: ${reason}.`);
   const { source, received } = own.status();
   if (source === 'file') throw reject('it takes its policy from the file in STARLING_POLICY. Change that file');
   // The status follows a stored policy only once its text is parsed, and a second request may come before that.

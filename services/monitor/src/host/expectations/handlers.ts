@@ -3,7 +3,7 @@
  * expecting such a thing ("retire" it).
  */
 import { listOf, type NodeStatus, ProblemError } from '@starling/contract';
-import type { ExpectationsResponse, MonitorRouteHandlers } from '@starling/monitor/api';
+import { type ExpectationsResponse, monitorProblem, type MonitorRouteHandlers } from '@starling/monitor/api';
 import { flatMapInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { findNode } from '@starling/telemetry/records';
@@ -29,7 +29,7 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
       const ids = chosen.map(expectationId);
       const subjects = ids.map((id) => retireSubject(node.id, id));
       if (!requests.add(subjects, node.state === 'alive', clock.now().wallMs))
-        throw new ProblemError(
+        throw monitorProblem(
           'retirement-rejected',
           `A node carries at most ${retireRequestLimits.count} requests. Try again in five minutes, or ask another node with --from.`,
         );
@@ -59,7 +59,7 @@ export function choose(nodeName: string, all: readonly Expectation[], what: stri
   const hint =
     all.length === 0 ? 'The node publishes no expectations' : `Choose one of ${choices}; "starling expected" lists all`;
   const problem = ofKind.length > 0 ? `has several expectations of the kind ${text}` : `does not expect "${what}"`;
-  throw new ProblemError('unknown-expectation', `${nodeName} ${problem}. ${hint}.`);
+  throw monitorProblem('unknown-expectation', `${nodeName} ${problem}. ${hint}.`);
 }
 
 function describeNode(

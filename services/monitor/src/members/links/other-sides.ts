@@ -3,8 +3,7 @@
  * nothing about the other side, but a gateway that reaches both sides can pass on what each side reports.
  */
 import { listOf, type NodeStatus } from '@starling/contract';
-import type { MonitorDisagreement } from '@starling/monitor/api';
-import { factsOf, type Finding, inState, isLossOfAllSenders } from '@starling/monitor/api';
+import { factsOf, type Finding, inState, isLossOfAllSenders, type MonitorDisagreement } from '@starling/monitor/api';
 import { kindOf, isAbsence } from '../../core/findings/finding-kinds.ts';
 import { finderViewOf, type NetworkSnapshot, withText } from '../../core/findings/finder.ts';
 

@@ -12,8 +12,7 @@
  *     - HTTP status 500
  *     - Harm lasted: 9 min 00 s
  */
-import { ProblemError } from '@starling/contract';
-import { parseIncidentId } from '@starling/monitor/api';
+import { monitorProblem, parseIncidentId } from '@starling/monitor/api';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
 import type { NoSettings } from '@starling/telemetry/feature';
@@ -71,7 +70,7 @@ export const reportsFeature: Feature<NoSettings, OwnNeeds> = {
             (note) => note.withdraws === undefined && noteIdOf(note) === withdraws,
           );
           if (withdrawn === undefined)
-            throw new ProblemError(
+            throw monitorProblem(
               'note-rejected',
               `This incident has no such note. "starling incidents ${id}" lists the ids.`,
             );
@@ -113,7 +112,7 @@ async function lookUp(
     incidents.find((each) => each.id === id) ??
     incidents.find(({ cause, victims }) => [cause, ...victims].some((entry) => entry.id === entryId));
   if (incident === undefined)
-    throw new ProblemError(
+    throw monitorProblem(
       'unknown-incident',
       `${self.name} does not know this incident. Ask another node, or list the incidents with "starling incidents".`,
     );

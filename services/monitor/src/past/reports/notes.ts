@@ -3,9 +3,9 @@
  * week, so each node copies the note into a file of its own. A withdrawal is a note that names the note to erase.
  */
 import { randomBytes } from 'node:crypto';
-import { printable, ProblemError, rejectRequest } from '@starling/contract';
+import { printable, rejectRequest } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import { maxNoteBytes } from '@starling/monitor/api';
+import { maxNoteBytes, monitorProblem } from '@starling/monitor/api';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { majorityClockOf } from '@starling/telemetry/feature';
@@ -66,9 +66,9 @@ export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' |
         const rejection = replica.put({ key, expiresAtMs: atMs + noteLifetimeMs, value }, self);
         if (rejection === null) return note;
         if (rejection !== 'full')
-          throw new ProblemError('note-rejected', `${rejection}: check the clock of ${self.name}.`);
+          throw monitorProblem('note-rejected', `${rejection}: check the clock of ${self.name}.`);
       }
-      throw new ProblemError(
+      throw monitorProblem(
         'note-rejected',
         'Too many notes are on their way. Try again in five minutes, or shorten the note.',
       );

@@ -16,6 +16,13 @@
  *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
+import {
+  type CheckInfo,
+  type CheckResult,
+  type ChecksResponse,
+  monitorProblem,
+  type SiteSpan,
+} from '@starling/monitor/api';
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { ServiceCheck } from '../../core/policy/check-definition.ts';
@@ -26,8 +33,6 @@ import { FeatureStartError, type Reading } from '@starling/telemetry/feature';
 import type { Needs } from '../../core/feature/needs.ts';
 import { openEntranceSource, sourceSettings } from '../entrances/node.ts';
 import type { SuccessesOf } from '../entrances/dead-ends.ts';
-import { ProblemError } from '@starling/contract';
-import type { CheckInfo, CheckResult, ChecksResponse, SiteSpan } from '@starling/monitor/api';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.ts';
 import { checkSettings, requestsPublicSites } from '../../core/policy/check-settings.ts';
 import type { ExpectedPort } from '../../records/entrances/declaration.ts';
@@ -271,7 +276,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
             all.find(({ name }) => name === id) ?? renamed.find(({ state }) => state === 'down') ?? renamed[0];
           if (check === undefined) {
             const { unlisted } = reportUnlisted(currentViewOf(network));
-            throw new ProblemError(
+            throw monitorProblem(
               'unknown-check',
               `GET /v1/checks lists the names.${unlisted ? ` ${unlisted.text}` : ''}`,
             );

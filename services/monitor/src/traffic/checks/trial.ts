@@ -1,6 +1,6 @@
 /** Probes a URL once, so that a person sees the result of a check before saving it. */
 import { printable, ProblemError } from '@starling/contract';
-import type { MonitorRouteHandlers } from '@starling/monitor/api';
+import { monitorProblem, type MonitorRouteHandlers } from '@starling/monitor/api';
 import { readBoolean, setting } from '@starling/runtime';
 import { settingNames } from '../../manifest.ts';
 import type { FeatureContext } from '../../core/feature/feature.ts';
@@ -34,17 +34,14 @@ export function trialHandler(
   let recentMs: readonly number[] = [];
   return async ({ query, client }) => {
     if (!settings.checksTrials || !settings.checks)
-      throw new ProblemError('trial-rejected', 'This machine tries no checks. That needs STARLING_CHECKS_TRIALS=true.');
+      throw monitorProblem('trial-rejected', 'This machine tries no checks. That needs STARLING_CHECKS_TRIALS=true.');
     if (client !== undefined && !client.name.startsWith('gateway/'))
-      throw new ProblemError('trial-rejected', 'Only a gateway may try a check.');
+      throw monitorProblem('trial-rejected', 'Only a gateway may try a check.');
     const check = readTrial(query.url ?? '');
     const nowMs = clock.now().monotonicMs;
     recentMs = recentMs.filter((atMs) => nowMs - atMs < 60_000);
     if (recentMs.length >= maxTrialsPerMinute)
-      throw new ProblemError(
-        'trial-rejected',
-        `At most ${maxTrialsPerMinute} checks are tried a minute. Wait a moment.`,
-      );
+      throw monitorProblem('trial-rejected', `At most ${maxTrialsPerMinute} checks are tried a minute. Wait a moment.`);
     recentMs = [...recentMs, nowMs];
     const result = await probe(check);
     const hasPassed = result.outcome === 'passed';
