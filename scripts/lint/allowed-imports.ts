@@ -30,7 +30,7 @@ const networkParts = 'network/{certificates,discovery,driver,identity,transport}
 export const adaptersOfFeatures: readonly string[] = [
   'telemetry/{kubernetes,machine}',
   'telemetry/measuring/{mount-prober,platform,user-metrics,user-sources}.ts',
-  'monitor/{machine,node,platform/probes,watchers}',
+  'monitor/{gateway,machine,node,platform/probes,watchers}',
   'monitor/alerting/notifications/*-client.ts',
 ];
 
@@ -73,7 +73,7 @@ export const allowedImports: readonly ImportRule[] = [
       monitor: everything,
       '*/{plug-ins.ts,monitor}': everything,
       // These programs and tests do not follow the rule yet.
-      '{gateway,ui,node/api/*.test.ts,telemetry/view/*.test.ts}': everything,
+      '{ui,node/api/*.test.ts,telemetry/view/*.test.ts}': everything,
       [`${packages}/*`]: [],
     },
     includesTests: true,
@@ -144,7 +144,7 @@ export const allowedImports: readonly ImportRule[] = [
       'monitor/*.ts': ['monitor/{*.ts,api,machine,platform,records,core}', areas],
       // The watchers load the Kubernetes client, so only the monitor's part of a node imports them, on demand.
       'monitor/watchers': ['monitor/{*.ts,api,machine,platform,records,core}', areas],
-      'monitor/{node,prometheus}': everything,
+      'monitor/{gateway,node,prometheus}': everything,
       // A new folder needs a row.
       'monitor/*': [],
     },

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { apiRoutes, type GatewayStatus, type Problem, paths, type SignOutsResponse } from '@starling/contract';
 import { type Gateway, openGateway } from '@starling/gateway';
+import type { GatewayPlugIn } from '@starling/http';
 import { type Certificates, TrustedRoots } from '@starling/runtime/certificates';
 import { createLog } from '@starling/runtime';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
@@ -145,6 +146,7 @@ export class GatewayRig {
   /** Log lines of the gateway in all tests of the file. */
   readonly logged: string[] = [];
   access: Access | undefined;
+  plugIn: GatewayPlugIn | undefined;
   /** The socket of the policy editor. */
   policyEditor: string | null = null;
   #prepared: Prepared | null = null;
@@ -267,6 +269,7 @@ export class GatewayRig {
       },
       certificates: this.certificates(),
       access: this.access,
+      plugIn: this.plugIn,
       pageDir: this.#ready.pageDir,
       log: createLog({ level: 'info', format: 'json' }, { write: (line) => void this.logged.push(line) }),
       logLinesDropped: () => 0,

@@ -19,6 +19,8 @@ interface ActingRoute extends Route {
   readonly method: 'POST';
   /** The files of the data directory that must be saved before the node confirms the request. */
   readonly savedFiles: readonly string[];
+  /** True if the signature of an operator authorizes the request, so that the gateway asks for no token at this path. */
+  readonly isSigned?: true;
 }
 
 interface Route {

@@ -1,6 +1,6 @@
 /** The routes of a node. The node serves them, the gateway forwards them, and the OpenAPI document describes them. */
 import type { FromSchema } from 'json-schema-to-ts';
-import type { RouteHandler, ApiRoutes } from './api-route.ts';
+import type { ApiDescription, ApiRoutes, RouteHandler } from './api-route.ts';
 import * as featureRoutes from './feature-routes.ts';
 import { paths } from './paths.ts';
 import { queries } from './queries.ts';
@@ -78,6 +78,7 @@ export const apiRoutes = {
     summary: 'Spread revocations that an operator key has signed',
     query: { entry: { type: 'string', description: 'One signed entry, base64url (docs/PROTOCOL.md 5.14)' } },
     required: ['entry'],
+    isSigned: true,
     savedFiles: ['revocations.json'],
     response: schemas.revocationsResponse,
   },
@@ -105,6 +106,8 @@ export const apiRoutes = {
   },
   ...featureRoutes,
 } as const satisfies ApiRoutes;
+
+export const apiWithoutPlugIn: ApiDescription = { routes: apiRoutes, schemas, gatewayPaths: {}, tags: {} };
 
 type Routes = typeof apiRoutes;
 export type Answers = { [Id in keyof Routes]: FromSchema<Routes[Id]['response']> };

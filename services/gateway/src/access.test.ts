@@ -1,15 +1,21 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ApiRoute, pageOriginHeader, paths, sessionSecretHeader, streamSecretLength } from '@starling/contract';
-import { monitorPaths, monitorRoutes } from '@starling/monitor/api';
+import {
+  type ApiRoute,
+  apiRoutes,
+  pageOriginHeader,
+  paths,
+  sessionSecretHeader,
+  streamSecretLength,
+} from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { problemOf, useGatewayRig } from '../../../test/support/gateway-rig.ts';
 import { readTokenFile, sessionCookie, signedSessionOf, signInTicket, ticketLifetimeMs, UsedTickets } from './token.ts';
 
 const token = 'correct-horse-battery-staple';
 const bearer = { authorization: `Bearer ${token}` };
-const routes = Object.values<ApiRoute>(monitorRoutes);
+const routes = Object.values<ApiRoute>(apiRoutes);
 
 describe('a token for writing', () => {
   const rig = useGatewayRig({ scope: 'write', token: () => token });
@@ -18,26 +24,17 @@ describe('a token for writing', () => {
     for (const { method, path } of routes) {
       const answer = await rig.request(path, { method });
       expect(answer.status, path).toBe(
-        method === 'GET' ||
-          [paths.revocations, monitorPaths.policy, paths.seeds, monitorPaths.page].some((signed) => signed === path)
-          ? 200
-          : 401,
+        method === 'GET' || [paths.revocations, paths.seeds].some((signed) => signed === path) ? 200 : 401,
       );
       expect((await rig.request(path, { method, headers: bearer })).status, path).toBe(200);
     }
   });
 
-  it('is needed for an edit of the policy, which a gateway without an editor then rejects', async () => {
-    expect((await rig.request(monitorPaths.policyEdits, { method: 'POST' })).status).toBe(401);
-    const answer = await rig.request(monitorPaths.policyEdits, { method: 'POST', headers: bearer });
-    expect(problemOf(answer)).toMatchObject({ status: 409, detail: expect.stringContaining('no policy editor') });
-  });
-
   it('keeps a request with a wrong token from the node, and says so', async () => {
     const headers = { authorization: `Bearer ${token}x` };
-    const answer = await rig.request(monitorPaths.notificationTest, { method: 'POST', headers });
+    const answer = await rig.request(paths.forget('a'), { method: 'POST', headers });
     expect(problemOf(answer)).toMatchObject({ status: 401, detail: 'This is not the token of this gateway.' });
-    expect(rig.node.requestedPaths).not.toContain(monitorPaths.notificationTest);
+    expect(rig.node.requestedPaths).not.toContain(paths.forget('a'));
   });
 });
 
@@ -64,8 +61,7 @@ describe('a token for everything', () => {
     const headers = { cookie: setCookie.split(';')[0] ?? '' };
     expect((await rig.request(paths.nodes, { headers })).status).toBe(200);
     expect((await rig.request(paths.signInTickets, { method: 'POST', headers })).status).toBe(401);
-    for (const path of [paths.signInTickets, monitorPaths.silences])
-      expect((await post(path, ticket)).status).toBe(401);
+    for (const path of [paths.signInTickets, paths.forget('a')]) expect((await post(path, ticket)).status).toBe(401);
     expect(problemOf(await post(paths.session, ticket)).detail).toContain('This link has been used');
     expect((await post(paths.session, ticket.replace('ticket.', 'ticket.9'))).status).toBe(401);
     expect(problemOf(await post(paths.session, signInTicket(token, 1))).detail).toContain('expired');

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import {
+  type ApiRoutes,
   pageOriginHeader,
   paths,
   ProblemError,
@@ -11,7 +12,6 @@ import {
   sessionSecretHeader,
   type SignInTicket,
 } from '@starling/contract';
-import { monitorPaths } from '@starling/monitor/api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { PersonReader } from './people.ts';
 import type { SignOuts } from './sign-outs.ts';
@@ -36,14 +36,6 @@ export interface Access {
   readonly token: () => string;
 }
 
-/** The signature of the operator authorizes a request to these paths. */
-const signedPaths: ReadonlySet<string | undefined> = new Set([
-  paths.revocations,
-  monitorPaths.policy,
-  paths.seeds,
-  monitorPaths.page,
-]);
-
 const unstoredSignOutWarning =
   'You are signed out, but a copy of this session still works at other replicas of the gateway, and after its restart. ' +
   'To end all sessions, replace the token. No node has stored the sign-out:';
@@ -51,6 +43,7 @@ const unstoredSignOutWarning =
 export interface AccessCheckOptions {
   /** Undefined for a gateway without a token. */
   readonly access: Access | undefined;
+  readonly routes: ApiRoutes;
   readonly signOuts: SignOuts;
   readonly personOf: PersonReader;
   readonly canEditPolicy: () => boolean;
@@ -60,8 +53,11 @@ export interface AccessCheckOptions {
 /** Call it before any other route is added. Returns a function that tells by which session a request was admitted. */
 export function addAccessCheck(
   app: FastifyInstance,
-  { access, signOuts, personOf, canEditPolicy, place }: AccessCheckOptions,
+  { access, routes, signOuts, personOf, canEditPolicy, place }: AccessCheckOptions,
 ): (request: FastifyRequest) => SignedSession | undefined {
+  const signedPaths = new Set<string | undefined>(
+    Object.values(routes).flatMap((route) => (route.method === 'POST' && route.isSigned === true ? route.path : [])),
+  );
   const usedTickets = new UsedTickets(Date.now());
   const admittingSessions = new WeakMap<FastifyRequest, SignedSession>();
   const needsNoSession = (request: FastifyRequest, { token }: Access): boolean =>
@@ -80,7 +76,7 @@ export function addAccessCheck(
     ...place,
   });
   app.addHook('onRequest', async (request, reply) => {
-    if (access !== undefined && needsToken(request, access) && !needsNoSession(request, access)) {
+    if (access !== undefined && needsToken(request, access, signedPaths) && !needsNoSession(request, access)) {
       const session = await openSessionOf(request, access);
       if (session === undefined) throw rejection(request, reply);
       admittingSessions.set(request, session);
@@ -154,7 +150,7 @@ function shownSession({ headers, query, routeOptions }: FastifyRequest): ShownSe
 }
 
 /** The files of the page hold no data, and the sign-in needs them. */
-function needsToken(request: FastifyRequest, { scope }: Access): boolean {
+function needsToken(request: FastifyRequest, { scope }: Access, signedPaths: ReadonlySet<string | undefined>): boolean {
   const { method } = request;
   const { url } = request.routeOptions;
   if (url === paths.session) return false;

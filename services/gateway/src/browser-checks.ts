@@ -1,8 +1,14 @@
 /** Protects the network from web pages of other sites, and the page from injected content. */
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
-import { type ApiRoute, ProblemError, hostName, pageOriginHeader, paths, streamKeyHeader } from '@starling/contract';
-import { monitorPaths, monitorRoutes } from '@starling/monitor/api';
+import {
+  type ApiDescription,
+  ProblemError,
+  hostName,
+  pageOriginHeader,
+  paths,
+  streamKeyHeader,
+} from '@starling/contract';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isSameSecret, sign } from './token.ts';
 
@@ -38,13 +44,15 @@ export const securityHeaders = (html: string): Readonly<Record<string, string>> 
   'permissions-policy': 'camera=(), geolocation=(), microphone=()',
 });
 
-/** Paths that change something: they accept POST. */
-const writingPaths: ReadonlySet<string | undefined> = new Set([
-  paths.session,
-  paths.signInTickets,
-  monitorPaths.policyEdits,
-  ...Object.values<ApiRoute>(monitorRoutes).flatMap(({ method, path }) => (method === 'POST' ? path : [])),
-]);
+/** Returns the paths that change something: they accept POST. */
+function writingPathsOf({ routes, gatewayPaths }: ApiDescription): ReadonlySet<string | undefined> {
+  return new Set([
+    paths.session,
+    paths.signInTickets,
+    ...Object.entries(gatewayPaths).flatMap(([path, operations]) => ('post' in operations ? path : [])),
+    ...Object.values(routes).flatMap(({ method, path }) => (method === 'POST' ? path : [])),
+  ]);
+}
 
 /**
  * Rejects the requests of other web pages. A request is from the gateway's own page if `Origin` equals `Host`. Many reverse
@@ -52,7 +60,13 @@ const writingPaths: ReadonlySet<string | undefined> = new Set([
  * origin add, and for the WebSocket with a key, which a browser lets no other origin read.
  * @param secret signs the keys. All replicas of a gateway should have the same secret.
  */
-export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[], secret: () => string): void {
+export function addBrowserChecks(
+  app: FastifyInstance,
+  hosts: readonly string[],
+  secret: () => string,
+  api: ApiDescription,
+): void {
+  const writingPaths = writingPathsOf(api);
   const allowedHosts = new Set(hosts);
   const streamKeyOf = (origin: string): string => sign(secret(), `stream ${origin}`);
   /** The origin of the last stream that was refused for its host name. A browser hides that answer from the page. */
@@ -79,7 +93,7 @@ export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[],
       refusedOrigin = undefined;
       return done(foreignHostProblem());
     }
-    const problem = browserProblem(request, reply, allowedHosts, isOriginProven);
+    const problem = browserProblem(request, reply, { allowedHosts, writingPaths }, isOriginProven);
     if (problem?.problem === 'foreign-host' && headers.accept?.includes('text/html') === true)
       return void reply.code(403).type('text/plain; charset=utf-8').send(foreignHostPage(headers.host));
     done(problem ?? (isForeignAction ? foreignOriginProblem() : undefined));
@@ -102,7 +116,7 @@ export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[],
 function browserProblem(
   { headers, method, routeOptions }: FastifyRequest,
   reply: FastifyReply,
-  allowedHosts: ReadonlySet<string>,
+  { allowedHosts, writingPaths }: { allowedHosts: ReadonlySet<string>; writingPaths: ReadonlySet<string | undefined> },
   isOriginProven: boolean,
 ): ProblemError | undefined {
   const { host, origin } = headers;

@@ -1,5 +1,4 @@
-import { differenceTexts, disagreementText, type NodeSummary } from '@starling/contract';
-import { monitorSchemas } from '@starling/monitor/api';
+import { differenceTexts, disagreementText, type NodeSummary, schemas } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { exampleOf } from '../../../test/support/schema-example.ts';
 import { Comparison, disagreementOf } from './comparison.ts';
@@ -53,9 +52,9 @@ const idOf = (name: string): string => name.repeat(64);
 /** Returns a target whose view has the nodes a and b, of which only the target's own node is alive. */
 function sideOf(ownName: string): Target {
   const view = {
-    ...(exampleOf(monitorSchemas.nodesResponse) as object),
+    ...(exampleOf(schemas.nodesResponse) as object),
     nodes: ['a', 'b'].map((name) => ({
-      ...(exampleOf(monitorSchemas.nodesResponse.properties.nodes.items) as object),
+      ...(exampleOf(schemas.nodesResponse.properties.nodes.items) as object),
       id: idOf(name),
       name,
       state: name === ownName ? 'alive' : 'failed',

@@ -2,8 +2,16 @@
  * Compares the view that is shown by default with the views of other targets. The nodes compare their views too, but in
  * a partition each side agrees within itself: only the gateway may reach both.
  */
-import { compareNames, compileValidator, type NodeSummary, paths } from '@starling/contract';
-import { type MonitorDisagreement, type MonitorNodesResponse, monitorSchemas } from '@starling/monitor/api';
+import {
+  compareNames,
+  compileValidator,
+  type Disagreement,
+  type NodeSummary,
+  type NodesResponse,
+  paths,
+  schemas,
+} from '@starling/contract';
+import type { GatewayPlugIn } from '@starling/http';
 import { gatewayLimits } from './gateway-limits.ts';
 import { sampleOf } from './sample-of.ts';
 import { sidesOf } from './sides.ts';
@@ -15,41 +23,42 @@ export interface ComparisonOptions {
   readonly shown: () => Target;
   /** Nothing is compared while nobody watches. */
   readonly isWatched: () => boolean;
+  readonly plugIn?: GatewayPlugIn | undefined;
   /** Uniform in [0, 1). */
   readonly random: () => number;
-  readonly onChanged: (disagreement: MonitorDisagreement | null) => void;
+  readonly onChanged: (disagreement: Disagreement | null) => void;
 }
 
 type ComparedNode = Pick<NodeSummary, 'id' | 'name' | 'state' | 'stateSinceSeconds'>;
 
-/** The most sides of a partition whose findings are passed on. */
+/** The most sides of a partition that are described. */
 const maxSides = 4;
-
-const isNodesResponse = compileValidator(monitorSchemas.nodesResponse);
 
 export class Comparison {
   readonly #options: ComparisonOptions;
-  #disagreement: MonitorDisagreement | null = null;
+  readonly #isNodesResponse: (answer: unknown) => boolean;
+  #disagreement: Disagreement | null = null;
   /** The targets whose nodes were compared last. */
   #own: Target | null = null;
   #other: Target | null = null;
   /** When the nodes may be compared again, on the clock of `performance.now()`. */
   #dueMs = 0;
-  #requested: Promise<MonitorDisagreement | null> | null = null;
+  #requested: Promise<Disagreement | null> | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(options: ComparisonOptions) {
     this.#options = options;
+    this.#isNodesResponse = compileValidator((options.plugIn?.api.schemas ?? schemas).nodesResponse);
     this.#schedule();
   }
 
-  get disagreement(): MonitorDisagreement | null {
+  get disagreement(): Disagreement | null {
     return this.#disagreement;
   }
 
   /** Compares the views now, for a client without a stream. Requests that overlap share one comparison. */
-  request(): Promise<MonitorDisagreement | null> {
+  request(): Promise<Disagreement | null> {
     return (this.#requested ??= this.#compareOnce().finally(() => (this.#requested = null)));
   }
 
@@ -82,7 +91,7 @@ export class Comparison {
     if (typeof ownDigest !== 'string' || other === undefined) return this.#report(null, null);
     if (own === this.#own && performance.now() < this.#dueMs) return;
     this.#own = own;
-    const { disagreement, nodeCount } = await compareViews([
+    const { disagreement, nodeCount } = await this.#compareViews([
       own,
       other,
       ...targetsWithNewDigest(asked, digests, [ownDigest, digests[asked.indexOf(other)]]),
@@ -92,17 +101,37 @@ export class Comparison {
     this.#report(other, disagreement);
   }
 
-  async #compareOnce(): Promise<MonitorDisagreement | null> {
+  async #compareOnce(): Promise<Disagreement | null> {
     const { targets, shown, random } = this.#options;
     const own = shown();
     const others = targets.all.filter((target) => target !== own);
     const asked = sampleOf(others, gatewayLimits.maxConnectionTargets, random);
     const [ownDigest, ...digests] = await Promise.all([own, ...asked].map(digestOf));
     const differing = targetsWithNewDigest(asked, digests, [ownDigest]);
-    return differing.length === 0 ? null : (await compareViews([own, ...differing])).disagreement;
+    return differing.length === 0 ? null : (await this.#compareViews([own, ...differing])).disagreement;
   }
 
-  #report(other: Target | null, disagreement: MonitorDisagreement | null): void {
+  /** Compares the view of the first target with the other views. `nodeCount` is null if there are no two views to compare. */
+  async #compareViews(
+    targets: readonly Target[],
+  ): Promise<{ readonly disagreement: Disagreement | null; readonly nodeCount: number | null }> {
+    const [own, ...answers] = await Promise.all(targets.slice(0, maxSides).map((target) => this.#viewOf(target)));
+    const others = answers.filter((view) => view !== null);
+    if (!own || others.length === 0) return { disagreement: null, nodeCount: null };
+    const describeSide = this.#options.plugIn?.describeSide ?? (() => ({}));
+    const found = others.map((other) => disagreementOf(own, other)).find((disagreement) => disagreement !== null);
+    return {
+      disagreement: found ? { ...found, sides: sidesOf([own, ...others], describeSide) } : null,
+      nodeCount: own.nodes.length,
+    };
+  }
+
+  async #viewOf(target: Target): Promise<(NodesResponse & { readonly name: string }) | null> {
+    const answer = await target.read(paths.nodes);
+    return this.#isNodesResponse(answer) ? { ...(answer as NodesResponse), name: target.name } : null;
+  }
+
+  #report(other: Target | null, disagreement: Disagreement | null): void {
     const hasChanged = disagreement !== null || this.#disagreement !== null;
     this.#other = other;
     this.#disagreement = disagreement;
@@ -121,27 +150,11 @@ function targetsWithNewDigest(
   return targets.filter((_, i) => isNew(digests[i], i));
 }
 
-/** Compares the view of the first target with the other views. `nodeCount` is null if there are no two views to compare. */
-async function compareViews(
-  targets: readonly Target[],
-): Promise<{ readonly disagreement: MonitorDisagreement | null; readonly nodeCount: number | null }> {
-  const [own, ...answers] = await Promise.all(targets.slice(0, maxSides).map(viewOf));
-  const others = answers.filter((view) => view !== null);
-  if (!own || others.length === 0) return { disagreement: null, nodeCount: null };
-  const found = others.map((other) => disagreementOf(own, other)).find((disagreement) => disagreement !== null);
-  return { disagreement: found ? { ...found, sides: sidesOf([own, ...others]) } : null, nodeCount: own.nodes.length };
-}
-
 async function digestOf(target: Target): Promise<string | null> {
   const self = await target.readSelf();
   if (self === null) return null;
   // Nodes without peers consider nobody failed, so their digests are equal although each node is a side of its own.
   return self.asOf.cutOffSince === undefined ? self.node.view : `cut off ${self.asOf.node}`;
-}
-
-async function viewOf(target: Target): Promise<(MonitorNodesResponse & { readonly name: string }) | null> {
-  const answer = await target.read(paths.nodes);
-  return isNodesResponse(answer) ? { ...(answer as MonitorNodesResponse), name: target.name } : null;
 }
 
 interface ComparedView {
@@ -152,14 +165,14 @@ interface ComparedView {
 }
 
 /** The nodes that one of them sees and the other does not; null if there are none, or only for a moment. */
-export function disagreementOf(own: ComparedView, other: ComparedView): MonitorDisagreement | null {
+export function disagreementOf(own: ComparedView, other: ComparedView): Disagreement | null {
   const theirs = new Map(other.nodes.map((node) => [node.id, node]));
   const known = new Set(own.nodes.map(({ id }) => id));
   const pairs = [
     ...own.nodes.map((node) => [node, theirs.get(node.id)] as const),
     ...other.nodes.filter(({ id }) => !known.has(id)).map((node) => [undefined, node] as const),
   ];
-  const groups = new Map<string, MonitorDisagreement['differences'][number]>();
+  const groups = new Map<string, Disagreement['differences'][number]>();
   let [total, longestSeconds] = [0, 0];
   for (const [ours, their] of pairs) {
     if (isPresent(ours) === isPresent(their)) continue;
@@ -179,7 +192,7 @@ export function disagreementOf(own: ComparedView, other: ComparedView): MonitorD
     names: group.names
       .map((name) => ({ name }))
       .sort(compareNames)
-      .slice(0, monitorSchemas.disagreement.properties.differences.items.properties.names.maxItems)
+      .slice(0, schemas.disagreement.properties.differences.items.properties.names.maxItems)
       .map(({ name }) => name),
   }));
   const since = new Date(Date.parse(own.asOf.time) - longestSeconds * 1_000).toISOString();

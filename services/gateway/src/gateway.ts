@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import fastifyCompress from '@fastify/compress';
 import fastifyStatic from '@fastify/static';
-import { type GatewayStatus, type TrustResponse, paths } from '@starling/contract';
+import { apiWithoutPlugIn, type GatewayStatus, type TrustResponse, paths } from '@starling/contract';
 import type { HostPort, Log } from '@starling/runtime';
-import { addStreamRoute, createHttpApp, listen, webSocketCloseCodes } from '@starling/http';
+import { addStreamRoute, createHttpApp, type GatewayPlugIn, listen, webSocketCloseCodes } from '@starling/http';
 import { ipPrefixesOf, selectVictim } from '@starling/runtime/connections';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Access, addAccessCheck } from './access.ts';
@@ -13,15 +13,13 @@ import { addBrowserChecks, securityHeaders } from './browser-checks.ts';
 import type { Certificates } from '@starling/runtime/certificates';
 import { Comparison } from './comparison.ts';
 import { connectionCollector } from './connections.ts';
-import { hasEditor } from './editor-client.ts';
 import { Failover } from './failover.ts';
 import { gatewayLimits } from './gateway-limits.ts';
 import { type GatewayMetrics, createGatewayMetrics } from './metrics.ts';
 import { PageStream } from './page-stream.ts';
 import { personReader, type ProxySettings } from './people.ts';
 import { placeOf } from './place.ts';
-import { addPolicyEdits } from './policy-edits.ts';
-import { addProxy, querystring } from './proxy.ts';
+import { addProxy, askedNodeOf, passOn, querystring, withTarget } from './proxy.ts';
 import { Relay } from './relay.ts';
 import { followRevocations } from './revocations.ts';
 import { type GatewaySettings, isExposed } from './settings.ts';
@@ -41,6 +39,8 @@ export interface GatewayOptions {
   readonly lookup?: TargetsOptions['lookup'];
   /** Undefined without a token. */
   readonly access?: Access | undefined;
+  /** Without a plug-in, the gateway serves only the routes of the contract. */
+  readonly plugIn?: GatewayPlugIn | undefined;
   /** Directory of the built page. */
   readonly pageDir: string;
   readonly log: Log;
@@ -76,7 +76,8 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 
 /** Rejects if it cannot listen on the address, or if the page does not exist. */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
-  const { settings, log, lookup } = options;
+  const { settings, log, lookup, plugIn } = options;
+  const api = plugIn?.api ?? apiWithoutPlugIn;
   let { certificates } = options;
   const targets = new Targets({ configured: settings.targets, cluster: settings.cluster, certificates, lookup });
   /** For the pages that selected a target. */
@@ -103,7 +104,9 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     },
   });
   const comparison = new Comparison({
-    ...{ targets, random },
+    targets,
+    random,
+    plugIn,
     shown: () => failover.shown,
     isWatched: () => pages.size > 0,
     onChanged: (disagreement) => {
@@ -151,7 +154,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { app, connections } = httpApp;
   // Requests are never inflated: a body of a few hundred bytes, which needs no token, would take seconds of CPU time.
   await app.register(fastifyCompress, { encodings: ['br', 'gzip'], globalDecompression: false });
-  addBrowserChecks(app, settings.allowedHosts, () => certificates.keyPem);
+  addBrowserChecks(app, settings.allowedHosts, () => certificates.keyPem, api);
   app.addHook('onResponse', (_request, reply, done) => {
     metrics.requests.inc({ status: String(reply.statusCode) });
     done();
@@ -162,9 +165,10 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const signOuts = new SignOuts({ targets, failover, random });
   const admittingSessionOf = addAccessCheck(app, {
     access: options.access,
+    routes: api.routes,
     signOuts,
     personOf,
-    canEditPolicy: () => hasEditor(editorPath),
+    canEditPolicy: () => plugIn?.hasEditor(editorPath) === true,
     place: placeOf(settings),
   });
   app.addHook('preHandler', () => failover.onRequest());
@@ -181,8 +185,14 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   );
   app.get(paths.disagreement, { schema: { querystring } }, async () => ({ disagreement: await comparison.request() }));
   app.get(paths.trust, { schema: { querystring } }, (): TrustResponse => certificates.roots.toResponse());
-  addProxy(app, selectedBy, failover, personOf);
-  addPolicyEdits(app, editorPath, (request) => selectedBy(request) ?? failover.shown);
+  addProxy(app, api.routes, selectedBy, failover, personOf);
+  plugIn?.addRoutes(app, {
+    editorPath,
+    actionTimeoutMs: gatewayLimits.actionTimeoutMs,
+    schemaWithTarget: withTarget,
+    nodeOf: (request) => askedNodeOf(selectedBy(request) ?? failover.shown, request),
+    passOn,
+  });
   addStreamRoute(httpApp, {
     query: querystring.properties,
     validate: selectedBy,

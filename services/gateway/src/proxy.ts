@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import {
-  type ApiRoute,
+  type ApiRoutes,
+  apiRoutes,
   csvMediaType,
   earlyAnswerHeader,
   formatPerson,
@@ -11,8 +12,7 @@ import {
   personHeader,
   problemMediaType,
 } from '@starling/contract';
-import { idempotencyKeyOf, readerHeader, readerKeyOf } from '@starling/http';
-import { monitorRoutes } from '@starling/monitor/api';
+import { type AskedNode, idempotencyKeyOf, readerHeader, readerKeyOf } from '@starling/http';
 import { wasNeverSent } from '@starling/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.ts';
@@ -26,13 +26,14 @@ const forwardedStatuses: ReadonlySet<number> = new Set([200, 400, 404, 409, 422,
 /** Selects the node that answers. */
 export const querystring = { type: 'object', properties: { target: { type: 'string' } } } as const;
 
-const withTarget = (query: object = {}) => ({
+export const withTarget = (query: object = {}) => ({
   querystring: { type: 'object', properties: { ...querystring.properties, ...query } },
 });
 
 /** Adds the paths of a node, and forwards their requests to the target that `selectedBy` returns; if it is null, to the one shown by default. */
 export function addProxy(
   app: FastifyInstance,
+  routes: ApiRoutes,
   selectedBy: (request: FastifyRequest) => Target | null,
   failover: Pick<Failover, 'shown' | 'check'>,
   personOf: PersonReader,
@@ -65,11 +66,11 @@ export function addProxy(
     });
   };
   app.get(paths.openapi, { schema: withTarget() }, (request, reply) => forward(request, paths.openapi, reply));
-  for (const route of Object.values<ApiRoute>(monitorRoutes))
+  for (const route of Object.values(routes))
     app.route<{ Params: Readonly<Record<string, string>> }>({
       method: route.method,
       // A proxy that removes a path prefix may also decode the slashes in the id of a metric.
-      url: route === monitorRoutes.getMetric ? paths.metric('*') : route.path,
+      url: route === apiRoutes.getMetric ? paths.metric('*') : route.path,
       schema: withTarget(route.query),
       handler: (request, reply) => {
         const { params } = request;
@@ -81,8 +82,17 @@ export function addProxy(
     });
 }
 
+/** Returns the node that a plug-in asks on behalf of a client. */
+export function askedNodeOf(target: Target, request: FastifyRequest): AskedNode {
+  return {
+    name: target.name,
+    read: (path) => target.read(path),
+    ask: (path, method) => ask(target, path, method, method === 'POST' ? idempotencyHeaderOf(request) : {}),
+  };
+}
+
 /** Returns the header with which a node recognizes a repetition of the client's request. @throws ProblemError */
-export function idempotencyHeaderOf({ headers }: FastifyRequest): Record<string, string> {
+function idempotencyHeaderOf({ headers }: FastifyRequest): Record<string, string> {
   const key = idempotencyKeyOf(headers);
   return key === undefined ? {} : { [idempotencyKeyHeader]: `"${key}"` };
 }
@@ -99,7 +109,7 @@ async function send(
 }
 
 /** Resolves when the node has begun an answer that concerns the client. @throws ProblemError */
-export async function ask(
+async function ask(
   target: Target,
   path: string,
   method: 'GET' | 'POST',

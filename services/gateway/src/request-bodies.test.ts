@@ -1,7 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { brotliCompressSync } from 'node:zlib';
-import { paths } from '@starling/contract';
-import { monitorPaths } from '@starling/monitor/api';
+import { apiRoutes, paths } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { useGatewayRig } from '../../../test/support/gateway-rig.ts';
 
@@ -14,21 +13,23 @@ async function post(path: string, body: string, type = 'application/json') {
 }
 
 it('the fields of a JSON body reach the node as query parameters', async () => {
-  expect(await post(`${monitorPaths.silences}?for=1h`, '{"for":"1h","reason":"Größe & mehr"}')).toMatchObject({
-    path: `${monitorPaths.silences}?for=1h&reason=Gr%C3%B6%C3%9Fe+%26+mehr`,
+  expect(
+    await post(`${apiRoutes.addSignOut.path}?expires=1h`, '{"expires":"1h","session":"Größe & mehr"}'),
+  ).toMatchObject({
+    path: `${apiRoutes.addSignOut.path}?expires=1h&session=Gr%C3%B6%C3%9Fe+%26+mehr`,
   });
 });
 
 it.each([
-  ['{"reson":"x"}', /Unknown field "reson".*reason/],
-  ['{"reason":5}', /"reason" of the body must be a string/],
-  ['{"for":"2h"}', /one value in the query, and another in the body/],
+  ['{"sesion":"x"}', /Unknown field "sesion".*session/],
+  ['{"session":5}', /"session" of the body must be a string/],
+  ['{"expires":"2h"}', /one value in the query, and another in the body/],
   ['["x"]', /must be a JSON object/],
-  ['{"reason":"x"}', /Content-Type: application\/json/, 'text/plain'],
+  ['{"session":"x"}', /Content-Type: application\/json/, 'text/plain'],
 ])('the body %s is rejected, and does not reach the node', async (body, detail, type?: string) => {
-  const answer = await post(`${monitorPaths.silences}?for=1h`, body, type);
+  const answer = await post(`${apiRoutes.addSignOut.path}?expires=1h`, body, type);
   expect(answer).toMatchObject({ status: 400, detail: expect.stringMatching(detail) });
-  expect(rig.node.requestedPaths.filter((path) => path.startsWith(monitorPaths.silences))).toEqual([]);
+  expect(rig.node.requestedPaths.filter((path) => path.startsWith(`${apiRoutes.addSignOut.path}?`))).toEqual([]);
 });
 
 it('a compressed body is rejected without being inflated, because a few bytes can inflate to gigabytes', async () => {

@@ -19,6 +19,7 @@ import { openAddressFile } from './address-file.ts';
 import { readCertificates, watchCertificates } from './certificates.ts';
 import { gatewayLimits } from './gateway-limits.ts';
 import { type Gateway, openGateway } from './gateway.ts';
+import { plugIn } from './plug-ins.ts';
 import { pollFile } from './poll-file.ts';
 import { type GatewaySettings, SettingsError, gatewaySettingDefinitions, readGatewaySettings } from './settings.ts';
 import { allNodes, TargetDiscovery } from './target-discovery.ts';
@@ -67,6 +68,7 @@ async function run(): Promise<void> {
     access: scope === 'none' || tokenFile === null ? undefined : { scope, token: () => token },
     settings,
     certificates,
+    plugIn,
     pageDir,
     log,
     logLinesDropped: () => output.dropped,

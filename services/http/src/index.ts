@@ -1,4 +1,5 @@
 export { WebSocketLiveness } from './websocket-liveness.ts';
+export type { AskedNode, GatewayPlugIn, PlugInGateway } from './gateway-plug-in.ts';
 export { checkLoopbackHost } from './host-check.ts';
 export {
   addStreamRoute,

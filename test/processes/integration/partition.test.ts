@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { paths, type PeersResponse } from '@starling/contract';
 import type { MonitorDisagreement, MonitorNodesResponse, MonitorStreamMessage } from '@starling/monitor/api';
 import { openGateway } from '@starling/gateway';
+import { gatewayPlugIn } from '@starling/monitor/gateway';
 import { createLog } from '@starling/runtime';
 import { checkCertificates, TrustedRoots } from '@starling/runtime/certificates';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -97,6 +98,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
       url: new URL(`https://${apiHost}:${apiPort}`),
     });
     const gateway = await openGateway({
+      plugIn: gatewayPlugIn,
       settings: {
         ...{ cluster, listen: { host: '127.0.0.1', port: 0 }, allowedHosts: [] },
         targets: [targetOf(one), targetOf(other)],

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PolicyResponse } from '@starling/monitor/api';
+import { gatewayPlugIn } from '@starling/monitor/gateway';
 import { readPolicy, ruleSettingsOf } from '@starling/monitor/policy';
 import { openGateway } from '@starling/gateway';
 import type { NodeId } from '@starling/gossip';
@@ -78,6 +79,7 @@ export async function startStandIn({
   if (designated === undefined) throw new Error('The made-up network has no view.');
   const targets = [designated, ...others] as const;
   const gateway = await openGateway({
+    plugIn: gatewayPlugIn,
     settings: { cluster, listen: { host, port }, targets, allowedHosts: [], policyEditor: policyEditor ?? null },
     certificates: await issue('gateway/page', null),
     pageDir: join(import.meta.dirname, '..', '..', '..', 'ui', 'dist'),

@@ -38,6 +38,7 @@ export const replaceSeeds = {
   summary: 'Spread seeds that an operator key has signed',
   query: { entry: { type: 'string', description: 'The signed seeds, base64url (docs/PROTOCOL.md 6.12)' } },
   required: ['entry'],
+  isSigned: true,
   savedFiles: ['seeds.json'],
   response: seedsResponse,
 } as const satisfies ApiRoute;

@@ -6,7 +6,7 @@ import {
   type ApiDescription,
   type ApiRoutes,
   apiRoutes,
-  schemas,
+  apiWithoutPlugIn,
   catchingUpHeader,
   healthCheckHeader,
   paths,
@@ -39,8 +39,6 @@ interface Audience {
   readonly handlerOf: (operationId: string) => Handler;
   readonly streams: () => Streams;
 }
-
-const apiWithoutPlugIn: ApiDescription = { routes: apiRoutes, schemas, gatewayPaths: {}, tags: {} };
 
 /** The server does not listen: api.ts passes it the connections. */
 export async function createApiServer(options: ApiOptions): Promise<ApiServer> {

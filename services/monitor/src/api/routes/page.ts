@@ -40,6 +40,7 @@ export const replacePage = {
   summary: 'Spread an address of the web UI that an operator key has signed',
   query: { entry: signedAddress },
   required: ['entry'],
+  isSigned: true,
   savedFiles: ['page.json'],
   response: pageResponse,
 } as const satisfies ApiRoute;

@@ -104,6 +104,7 @@ export const applyPolicy = {
     },
   },
   required: ['entry'],
+  isSigned: true,
   savedFiles: ['policy.json'],
   response: policyResponse,
 } as const satisfies ApiRoute;

@@ -3,6 +3,7 @@ import { type Finding, headlineOf, sortFindings } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { sidesOf } from '../../../../gateway/src/sides.ts';
 import { completeFinding, finderViewOf } from '../../core/findings/finder.ts';
+import { describeSide } from '../../gateway/plug-in.ts';
 import { findingsOf } from '../../status-findings.ts';
 import { mergeLostPlaces } from '../presence/lost-places.ts';
 import { withOtherSides } from './other-sides.ts';
@@ -29,7 +30,7 @@ function viewOf(viewer: 1 | 4, hasZones: boolean) {
 
 function joinedFindings(viewer: 1 | 4, hasZones: boolean): Finding[] {
   const view = viewOf(viewer, hasZones);
-  const sides = sidesOf([viewOf(1, hasZones), viewOf(4, hasZones)]);
+  const sides = sidesOf([viewOf(1, hasZones), viewOf(4, hasZones)], describeSide);
   const disagreement = { shown: 'host-1', other: 'host-4', since: splitAt, total: 5, differences: [], sides };
   return sortFindings(withOtherSides(view.findings, view, disagreement));
 }
@@ -69,7 +70,7 @@ it('a far host without any peer does not make the other far hosts look merely si
   const view = viewOf(1, true);
   const nodes = view.nodes.map((node) => ({ ...node, state: node.id === '6' ? 'alive' : 'suspect' }) as const);
   const alone = { name: 'host-6', asOf: { node: '6', name: 'host-6', time: splitAt, cutOffSince: splitAt }, nodes };
-  const sides = sidesOf([view, { ...alone, findings: findingsOf(alone) }]);
+  const sides = sidesOf([view, { ...alone, findings: findingsOf(alone) }], describeSide);
   const disagreement = { shown: 'host-1', other: 'host-6', since: splitAt, total: 3, differences: [], sides };
   expect(sentencesOf(withOtherSides(view.findings, view, disagreement))).toEqual([
     'host-6: cut off from all 5 other machines',
@@ -89,7 +90,7 @@ it.each([
     findings: sidesWithout.includes(viewer) ? [noSender] : [],
   });
   const view = sideOf(1);
-  const sides = sidesOf([view, sideOf(4)]);
+  const sides = sidesOf([view, sideOf(4)], describeSide);
   const disagreement = { shown: 'host-1', other: 'host-4', since: splitAt, total: 5, differences: [], sides };
   expect(withOtherSides(view.findings, view, disagreement)).toHaveLength(count);
 });

@@ -3,27 +3,15 @@
  * key, so it can get only the few kinds of edits that the editor signs.
  */
 import { ProblemError } from '@starling/contract';
-import { identityOf, RememberedResults } from '@starling/http';
+import { type AskedNode, type HttpApp, identityOf, type PlugInGateway, RememberedResults } from '@starling/http';
 import { monitorPaths, monitorProblem, type PolicyResponse } from '@starling/monitor/api';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { askEditor, hasEditor } from './editor-client.ts';
-import { ask, idempotencyHeaderOf, passOn, querystring } from './proxy.ts';
-import type { Target } from './target.ts';
-
-const schema = {
-  querystring: {
-    type: 'object',
-    properties: { ...querystring.properties, edit: { type: 'string' } },
-  },
-} as const;
 
 const maxWaitingEdits = 16;
 
-export function addPolicyEdits(
-  app: FastifyInstance,
-  socketPath: string | null | undefined,
-  targetOf: (request: FastifyRequest) => Target,
-): void {
+export function addPolicyEdits(app: HttpApp['app'], gateway: PlugInGateway): void {
+  const { editorPath: socketPath, actionTimeoutMs } = gateway;
+  const schema = gateway.schemaWithTarget({ edit: { type: 'string' } });
   // A repeated edit sends the policy that was signed first, so that the edit is not made on top of its own result.
   const signedEdits = new RememberedResults<URLSearchParams | null>();
   // An edit reads the policy only after the node has taken the edit before it. Otherwise the node would refuse one of the two.
@@ -46,27 +34,32 @@ export function addPolicyEdits(
           'policy-rejected',
           'This gateway has no policy editor. Use "starling mute", "starling check" or "starling rules set".',
         );
-      const target = targetOf(request);
+      const target = gateway.nodeOf(request);
       const { edit = '{}' } = request.query;
       const identity = identityOf(request.headers, monitorPaths.policyEdits, { edit });
       // The turn ends with the node's answer, so a client that reads slowly delays no other edit.
       const answer = await inTurn(async () => {
-        const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
-        if (query === null) return ask(target, monitorPaths.policy, 'GET');
-        return ask(target, `${monitorPaths.policy}?${query.toString()}`, 'POST', idempotencyHeaderOf(request));
+        const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit, actionTimeoutMs));
+        if (query === null) return target.ask(monitorPaths.policy, 'GET');
+        return target.ask(`${monitorPaths.policy}?${query.toString()}`, 'POST');
       });
-      return passOn(answer, reply);
+      return gateway.passOn(answer, reply);
     },
   );
 }
 
 /** Returns the query that applies the edited policy, or null if the edit changes nothing. @throws ProblemError */
-async function signEdit(socketPath: string, target: Target, edit: string): Promise<URLSearchParams | null> {
+async function signEdit(
+  socketPath: string,
+  target: AskedNode,
+  edit: string,
+  timeoutMs: number,
+): Promise<URLSearchParams | null> {
   const policy = (await target.read(monitorPaths.policy)) as Partial<PolicyResponse> | null;
   if (policy?.source === undefined)
     throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
   const { source, entry = null, received = null } = policy;
-  const answer = await askEditor(socketPath, { edit, source, entry, received });
+  const answer = await askEditor(socketPath, { edit, source, entry, received }, AbortSignal.timeout(timeoutMs));
   if (!answer.ok) throw monitorProblem(answer.isConflict === true ? 'edit-conflict' : 'policy-rejected', answer.reason);
   return answer.entry === null ? null : new URLSearchParams({ entry: answer.entry, replaces: received ?? '' });
 }

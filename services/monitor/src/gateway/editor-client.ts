@@ -7,7 +7,6 @@ import { createConnection } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import type { EditorRequest, EditorResponse } from '@starling/monitor/api';
-import { gatewayLimits } from './gateway-limits.ts';
 
 const retryMs = 100;
 
@@ -19,7 +18,7 @@ export function hasEditor(socketPath: string | null | undefined): socketPath is 
 export async function askEditor(
   socketPath: string,
   request: EditorRequest,
-  deadline: AbortSignal = AbortSignal.timeout(gatewayLimits.actionTimeoutMs),
+  deadline: AbortSignal,
 ): Promise<EditorResponse> {
   let isStarting = false;
   for (;;) {

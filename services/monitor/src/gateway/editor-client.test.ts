@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { askEditor, hasEditor } from './editor-client.ts';
 
 const request: EditorRequest = { edit: '{}', source: 'none', entry: null, received: null };
+const noDeadline = new AbortController().signal;
 
 /** Returns the path of a socket that does not exist yet, beside its wake pipe. */
 function makeWakePipe(): string {
@@ -27,7 +28,7 @@ it('an edit starts the editor and waits for its answer, while the question wheth
   const path = makeWakePipe();
   const pipe = readWakePipe(path);
   expect([hasEditor(path), hasEditor(path)]).toEqual([true, true]);
-  const answer = askEditor(path, request);
+  const answer = askEditor(path, request, noDeadline);
   expect(await new Promise((resolve) => pipe.once('data', resolve))).toBe('\n');
   const editor = createServer((socket) => socket.resume().end('{"ok":true,"entry":"signed"}')).listen(path);
   onTestFinished(() => void editor.close());
@@ -44,5 +45,8 @@ it('an edit fails at its deadline if the editor does not start', async () => {
 it('the pipe that a deleted service has left behind is no editor', async () => {
   const path = makeWakePipe();
   expect(hasEditor(path)).toBe(false);
-  expect(await askEditor(path, request)).toMatchObject({ ok: false, reason: expect.stringContaining('ENOENT') });
+  expect(await askEditor(path, request, noDeadline)).toMatchObject({
+    ok: false,
+    reason: expect.stringContaining('ENOENT'),
+  });
 });
