@@ -1,5 +1,7 @@
 /** Joins the handlers of the node, of its features and of its plug-in. */
 import { ProblemError } from '@starling/contract';
+import { telemetryKinds } from '@starling/telemetry/kinds';
+import { viewHandlers } from '@starling/telemetry/view';
 import type { ApiOptions } from './api-types.ts';
 import { historyHandlers } from './history-handlers.ts';
 import { nodeHandlers } from './node-handlers.ts';
@@ -17,7 +19,7 @@ export function routeHandlers(options: ApiOptions): (operationId: string) => Han
       `${name} runs with STARLING_TELEMETRY_ONLY=true, and this request needs the monitor of a full node.`,
     );
   };
-  const { nodesAt = rejectUnserved, ...plugInHandlers } = options.plugInHandlers?.(view) ?? {};
+  const { nodesAt, ...plugInHandlers } = options.plugInHandlers?.(view) ?? viewHandlers(view, clock, telemetryKinds);
   const handlers: Readonly<Record<string, unknown>> = {
     ...plugInHandlers,
     ...nodeHandlers(options, nodesAt),

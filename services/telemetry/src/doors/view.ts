@@ -13,3 +13,4 @@ export { type FormerNode, formerNodesFile } from '../view/past/former-nodes.ts';
 export type { SharedPast } from '../view/past/network-past.ts';
 export { lastHeardIn, recentCopy } from '../view/past/recent-copy.ts';
 export { findId, historyDefinitionsOf, throwUnknownNode } from '../view/route-parts.ts';
+export { viewHandlers } from '../view/view-handlers.ts';
