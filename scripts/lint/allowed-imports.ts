@@ -73,7 +73,7 @@ export const allowedImports: readonly ImportRule[] = [
       monitor: everything,
       '*/{plug-ins.ts,monitor}': everything,
       // These programs and tests do not follow the rule yet.
-      '{ui,node/api/*.test.ts,telemetry/view/*.test.ts}': everything,
+      '{ui,telemetry/view/*.test.ts}': everything,
       [`${packages}/*`]: [],
     },
     includesTests: true,

@@ -3,19 +3,16 @@ import http from 'node:http';
 import https from 'node:https';
 import { paths } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { afterEach, beforeAll, beforeEach } from 'vitest';
 import WebSocket from 'ws';
 import { startApi } from '../../services/node/src/api/api.ts';
-import { NetworkState } from '../../services/telemetry/src/view/network-state.ts';
+import { telemetryKinds } from '../../services/telemetry/src/telemetry-kinds.ts';
+import { NetworkState, type NetworkStateOptions } from '../../services/telemetry/src/view/network-state.ts';
 import { type IssuedLeaf, type TestAuthority, createTestAuthority } from './authority.ts';
 import { FakeCore } from './fake-core.ts';
 import { sendRequest } from './http-response.ts';
-import { findingsOfView } from './monitor-view.ts';
 import type { Api, ApiOptions } from '../../services/node/src/api/api-types.ts';
-import { recordKinds } from '@starling/monitor/record-kind-list';
-import { monitorHandlers } from '../../services/monitor/src/node/handlers.ts';
 
 export const host = '127.0.0.1';
 /** The answering node. */
@@ -34,7 +31,9 @@ interface Prepared {
 }
 
 export class ApiRig {
-  view = createView();
+  /** The kinds of records of the view that `resetView` creates. */
+  kinds: NetworkStateOptions['kinds'] = telemetryKinds;
+  view = createView(this.kinds);
   #prepared: Prepared | null = null;
   #api: Api | null = null;
   readonly #closing: (() => Promise<void> | void)[] = [];
@@ -49,26 +48,17 @@ export class ApiRig {
   }
 
   resetView(): void {
-    this.view = createView();
+    this.view = createView(this.kinds);
   }
 
-  /** Starts the API, by default with mutual TLS. */
-  async open(
-    changes: Partial<Omit<ApiOptions, 'handlers'>> & { readonly handlers?: Partial<MonitorRouteHandlers> } = {},
-  ): Promise<void> {
-    const findings = findingsOfView(this.view);
-    const handlers: Partial<MonitorRouteHandlers> = {
-      testNotifications: () => ({ asOf: this.view.asOf(), sinks: [{ name: 'webhook example.org', error: null }] }),
-    };
+  /** Starts the API, by default with mutual TLS and without a plug-in. */
+  async open(changes: Partial<ApiOptions> = {}): Promise<void> {
     const api = await startApi({
       view: this.view,
       dismiss: () => undefined,
       unsavedAmong: () => Promise.resolve([]),
       onViewed: () => undefined,
-      findings,
-      plugInHandlers: monitorHandlers(findings, clock),
-      loadPlugInApi: () => import('@starling/monitor/api'),
-      handlers,
+      handlers: {},
       listen: { host, port: 0 },
       tls: () => this.certificates(),
       cluster: 'starling',
@@ -151,12 +141,12 @@ export function useApiRig(): ApiRig {
   return rig;
 }
 
-function createView(): NetworkState {
+function createView(kinds: NetworkStateOptions['kinds']): NetworkState {
   const core = new FakeCore();
   const view = new NetworkState({
     self: selfId,
     name: 'here',
-    kinds: recordKinds,
+    kinds,
     clock,
     sampleIntervalMs: () => 1_000,
     bundlesOf: (id) => core.bundlesOf(id),

@@ -192,10 +192,14 @@ function addHandlerHooks(app: FastifyInstance, options: ApiOptions): void {
  * after adding the hook that checks the client: the second app relies on that check.
  */
 function passOnUnknownPaths(app: FastifyInstance, open: () => Promise<FastifyInstance['routing']>): void {
-  let routing: FastifyInstance['routing'] | undefined;
+  let opening: ReturnType<typeof open> | undefined;
   app.addHook('onRequest', async (request, reply) => {
     if (!request.is404) return;
-    routing ??= await open();
+    const routing = await (opening ??= open()).catch((error: unknown) => {
+      // The next request tries again.
+      opening = undefined;
+      throw error;
+    });
     if (reply.hasHeader('connection')) reply.raw.setHeader('connection', 'close');
     reply.hijack();
     routing(request.raw, reply.raw);

@@ -1,9 +1,8 @@
 /** Requests, streams and plain HTTP. For certificates and connections see api-connections.slow.test.ts. */
 import type https from 'node:https';
 import net from 'node:net';
-import { type Problem, type RecordResponse, type SnapshotMessage, paths } from '@starling/contract';
+import { apiRoutes, type Problem, type RecordResponse, type SnapshotMessage, paths, schemas } from '@starling/contract';
 import { decodeBundle } from '@starling/gossip';
-import { monitorPaths, monitorRoutes, monitorSchemas } from '@starling/monitor/api';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { clock, host, other, selfId, useApiRig } from '../../../../test/support/api-rig.ts';
 import { contractError } from '../../../../test/support/contract-check.ts';
@@ -17,15 +16,16 @@ describe('the API over mutual TLS', () => {
   beforeEach(() => rig.open());
 
   it.each([
-    [paths.self, monitorSchemas.selfResponse],
-    [paths.nodes, monitorSchemas.nodesResponse],
-    [paths.node(other), monitorSchemas.nodeResponse],
-    [paths.record(other), monitorSchemas.recordResponse],
-    [`${paths.nodes}?at=5m`, monitorSchemas.nodesResponse],
-    [paths.nodeHistory(other), monitorSchemas.historyResponse],
-    [`${paths.history}?from=2h&to=1h&step=5m`, monitorSchemas.historyResponse],
-    [paths.events, monitorSchemas.eventsResponse],
-    [paths.peers, monitorSchemas.peersResponse],
+    [paths.self, schemas.selfResponse],
+    [paths.nodes, schemas.nodesResponse],
+    [paths.node(other), schemas.nodeResponse],
+    [paths.record(other), schemas.recordResponse],
+    [`${paths.nodes}?at=5m`, schemas.nodesResponse],
+    [paths.nodeHistory(other), schemas.historyResponse],
+    [`${paths.history}?from=2h&to=1h&step=5m`, schemas.historyResponse],
+    [paths.decodedRecord(other, 'conditions'), schemas.decodedRecordResponse],
+    [paths.events, schemas.eventsResponse],
+    [paths.peers, schemas.peersResponse],
   ])('answers %s according to its schema', async (path, schema) => {
     const { status, type, headers, body } = await rig.request(path);
     expect([status, type, headers['cache-control']]).toEqual([200, 'application/json; charset=utf-8', 'no-store']);
@@ -51,14 +51,13 @@ describe('the API over mutual TLS', () => {
   it('describes its paths in OpenAPI', async () => {
     const { body } = await rig.request(paths.openapi);
     expect(Object.keys((body as { paths: object }).paths)).toEqual([
-      ...new Set(Object.values(monitorRoutes).map(({ path }) => path.replaceAll(/:(\w+)/g, '{$1}'))),
+      ...new Set(Object.values(apiRoutes).map(({ path }) => path.replaceAll(/:(\w+)/g, '{$1}'))),
       paths.stream,
       paths.gateway,
       paths.connections,
       paths.disagreement,
       paths.session,
       paths.signInTickets,
-      monitorPaths.policyEdits,
       paths.trust,
     ]);
   });
@@ -70,20 +69,17 @@ describe('the API over mutual TLS', () => {
       components: { securitySchemes: { token: { scheme: 'bearer' } } },
       paths: {
         [paths.session]: { get: { tags: ['Gateway'] } },
-        [monitorPaths.silences]: {
+        [paths.revocations]: {
           post: {
-            tags: ['Notifications'],
-            parameters: expect.arrayContaining([
-              expect.objectContaining({ name: 'for', required: true, example: '2h' }),
-            ]),
-            requestBody: { content: { 'application/json': { example: { for: '2h' } } } },
+            parameters: expect.arrayContaining([expect.objectContaining({ name: 'entry', required: true })]),
+            requestBody: { content: { 'application/json': { schema: { properties: { entry: { type: 'string' } } } } } },
           },
         },
       },
     });
   });
 
-  it('names monitorSchemas and operations in OpenAPI', async () => {
+  it('names schemas and operations in OpenAPI', async () => {
     const { body } = await rig.request(paths.openapi);
     const { paths: described, components } = body as {
       paths: Record<string, Record<string, { operationId?: string; responses: Record<string, object> }>>;
@@ -92,7 +88,7 @@ describe('the API over mutual TLS', () => {
     const operations = Object.values(described).flatMap((methods) => Object.values(methods));
     expect(new Set(operations.map(({ operationId }) => operationId))).toEqual(
       new Set([
-        ...Object.keys(monitorRoutes),
+        ...Object.keys(apiRoutes),
         'openStream',
         'getGateway',
         'listConnections',
@@ -101,7 +97,6 @@ describe('the API over mutual TLS', () => {
         'signIn',
         'signOut',
         'createSignInTicket',
-        'editPolicy',
         'getTrustedRoots',
       ]),
     );
@@ -227,7 +222,7 @@ describe('a stream', () => {
     const socket = rig.stream();
     const snapshot = await nextMessage<SnapshotMessage>(socket);
     expect(snapshot).toMatchObject({ type: 'snapshot', cluster: 'starling' });
-    expect(contractError(monitorSchemas.snapshotMessage, snapshot)).toBeNull();
+    expect(contractError(schemas.snapshotMessage, snapshot)).toBeNull();
     // A frame with only the statistics of the peers may be on its way already.
     const messages: SnapshotMessage[] = [];
     socket.on('message', (raw: Buffer) => messages.push(JSON.parse(raw.toString('utf8')) as SnapshotMessage));
@@ -236,7 +231,7 @@ describe('a stream', () => {
       clock.now(),
     );
     const changes = await eventually('a changed node', () => messages.find(({ nodes }) => nodes.length > 0));
-    expect(contractError(monitorSchemas.changesMessage, changes)).toBeNull();
+    expect(contractError(schemas.changesMessage, changes)).toBeNull();
     expect(changes.nodes).toMatchObject([{ id: other, state: 'suspect' }]);
     const resumed = await nextMessage<SnapshotMessage>(rig.stream(`?resume=${snapshot.session}:${snapshot.sequence}`));
     expect(resumed).toMatchObject({ type: 'changes', nodes: [{ id: other, state: 'suspect' }] });

@@ -1,12 +1,13 @@
 import {
   type ApiClient,
+  apiRoutes,
   type NodeResponse,
   type NodesResponse,
   paths,
   type PeersResponse,
+  type RouteHandlers,
   type SnapshotMessage,
 } from '@starling/contract';
-import { monitorPaths, type MonitorRouteHandlers } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { clock, other, selfId, useApiRig } from '../../../../test/support/api-rig.ts';
 
@@ -52,13 +53,13 @@ it.each([
   [`node/${selfId}`, false, `node/${selfId}`],
 ])('%s, with actions of members set to %s, acts as %s', async (uri, allowsActionsOfMembers, name) => {
   let client: ApiClient | undefined;
-  const addSilence: MonitorRouteHandlers['addSilence'] = (request) => {
+  const addSignOut: RouteHandlers['addSignOut'] = (request) => {
     client = request.client;
-    return { asOf: rig.view.asOf(), silences: [] };
+    return { asOf: rig.view.asOf(), signOuts: [] };
   };
-  await rig.open({ allowsActionsOfMembers, handlers: { addSilence } });
+  await rig.open({ allowsActionsOfMembers, handlers: { addSignOut } });
   const tls = rig.clientTls(await rig.authority.issue([`spiffe://starling/${uri}`]));
-  const { status } = await rig.request(monitorPaths.silences, { ...tls, method: 'POST' });
+  const { status } = await rig.request(apiRoutes.addSignOut.path, { ...tls, method: 'POST' });
   expect([status, client?.name]).toEqual([name === undefined ? 403 : 200, name]);
   expect((await rig.request(paths.nodes, tls)).status).toBe(200);
 });

@@ -1,14 +1,13 @@
+import type { ChangesMessage, SnapshotMessage } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { WebSocket } from '@starling/http';
-import type { MonitorChangesMessage, MonitorSnapshotMessage } from '@starling/monitor/api';
+import { telemetryKinds } from '@starling/telemetry/kinds';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.ts';
-import { createMonitorView, findingsOfView } from '../../../../test/support/monitor-view.ts';
-import { other, third } from '../../../../test/support/network-view.ts';
+import { createView, other, third } from '../../../../test/support/network-view.ts';
 import { NetworkState } from '@starling/telemetry/view';
 import { apiLimits } from './api-limits.ts';
 import { Streams } from './streams.ts';
-import { recordKinds } from '@starling/monitor/record-kind-list';
 
 const self: NodeId = 'aa'.repeat(32);
 const nodeId = (i: number): NodeId => i.toString(16).padStart(64, '0');
@@ -51,22 +50,22 @@ const connectToLarge = async (): Promise<JoiningSocket> => {
 };
 const frame = () => vi.advanceTimersByTime(apiLimits.frameIntervalMs);
 const messagesOf = (socket: FakeSocket) =>
-  socket.sent.map((text) => JSON.parse(text) as MonitorSnapshotMessage | MonitorChangesMessage);
-const first = (socket: FakeSocket) => messagesOf(socket)[0] as MonitorSnapshotMessage;
-const last = (socket: FakeSocket) => messagesOf(socket).at(-1) as MonitorChangesMessage;
+  socket.sent.map((text) => JSON.parse(text) as SnapshotMessage | ChangesMessage);
+const first = (socket: FakeSocket) => messagesOf(socket)[0] as SnapshotMessage;
+const last = (socket: FakeSocket) => messagesOf(socket).at(-1) as ChangesMessage;
 
 beforeEach(() => {
   vi.useFakeTimers();
   view = new NetworkState({
     self,
     name: 'here',
-    kinds: recordKinds,
+    kinds: telemetryKinds,
     clock: { now },
     sampleIntervalMs: () => 1_000,
     bundlesOf: () => [],
     peerStatistics: () => null,
   });
-  streams = new Streams(view, findingsOfView(view), 'starling', { now });
+  streams = new Streams(view, undefined, 'starling', { now });
 });
 
 afterEach(async () => {
@@ -105,7 +104,7 @@ describe('a stream', () => {
   });
 
   it('carries one value of each program: the first that is no default metric of prom-client', async () => {
-    const fixture = createMonitorView();
+    const fixture = createView();
     const metrics = ['process_open_fds', 'queue', 'orders'].map(
       (name) => ({ name, attributes: {}, unit: '1', type: 'gauge', exponent: 0 }) as const,
     );
@@ -117,7 +116,7 @@ describe('a stream', () => {
     publish(other, {});
     publish(third, { 'starling.mode': 'library' });
     await streams.close();
-    streams = new Streams(fixture.view, findingsOfView(fixture.view), 'starling', { now });
+    streams = new Streams(fixture.view, undefined, 'starling', { now });
     const { nodes, records } = first(connect());
     expect(records.programs).toEqual({ queue: { node: [nodes.find(({ id }) => id === third)?.number], value: [7] } });
   });
