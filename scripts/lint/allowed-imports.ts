@@ -39,6 +39,7 @@ export const recordsAndFindings: readonly string[] = [
   '{telemetry,monitor}/**/{record,findings}.ts',
   'telemetry/records/{record-kind,conditions}.ts',
   'telemetry/history/format/*recap.ts',
+  'telemetry/doors/{records,kinds}.ts',
   'monitor/{record-kind-list,record-kinds,status-findings}.ts',
   'monitor/core/findings/finder.ts',
 ];
@@ -72,8 +73,8 @@ export const allowedImports: readonly ImportRule[] = [
     allows: {
       monitor: everything,
       '*/{plug-ins.ts,monitor}': everything,
-      // These programs and tests do not follow the rule yet.
-      '{ui,telemetry/view/*.test.ts}': everything,
+      // This program does not follow the rule yet.
+      ui: everything,
       [`${packages}/*`]: [],
     },
     includesTests: true,
@@ -100,6 +101,15 @@ export const allowedImports: readonly ImportRule[] = [
     reason: 'Records and findings are pure: they also run in the browser.',
     guards: ['node:*', '{runtime,http}', '{telemetry,monitor}/**/node.ts'],
     allows: rows(recordsAndFindings, ['runtime/basics']),
+  },
+  {
+    reason: "Only telemetry's doors ./records and ./kinds run in the browser.",
+    guards: ['telemetry/doors'],
+    allows: rows(
+      [...recordsAndFindings, 'monitor/{api,**/kinds.ts}', '{verification,ui}'],
+      ['telemetry/doors/{records,kinds}.ts'],
+    ),
+    ignores: ['type'],
   },
 
   // The network

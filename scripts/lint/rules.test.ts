@@ -26,6 +26,7 @@ const wrongImports = [
   ['monitor/api/routes.ts', '@starling/runtime', 'wording of the API'],
   ['monitor/host/jobs/record.ts', './node.ts', 'Records and findings are pure'],
   ['monitor/host/jobs/findings.ts', 'node:path', 'Records and findings are pure'],
+  ['monitor/host/consumers/kinds.ts', '@starling/telemetry/machine', 'run in the browser'],
   ['gossip/format/a.ts', '../state/origins.ts', 'layers of the core'],
   ['gossip/questions/a.ts', '../engine.ts', 'layers of the core'],
   ['network/transport/a.ts', '../driver/driver.ts', 'parts of the network'],

@@ -1,45 +1,23 @@
-import type { MetricDefinition } from '@starling/gossip';
-import type { Finding } from '@starling/monitor/api';
-import { findingOf } from '../../../../test/support/findings.ts';
-import { type Incident, type Recap, recapKind, type RecapSeries } from '../history/format/recap.ts';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import type { Incident, RecapSeries } from '../history/format/recap.ts';
 import { incrementKind } from '../history/increment.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.ts';
-import { networkEvents } from '@starling/monitor/network-incidents';
+import { other } from '../../../../test/support/network-view.ts';
+import {
+  apply,
+  behindMs,
+  cpu,
+  descriptor,
+  now,
+  pass,
+  publish,
+  sampleEachSecond,
+  sequence,
+  startView,
+  time,
+  view,
+} from './other-node.fixture.ts';
 
-const cpu: MetricDefinition = {
-  ...{ name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -2 },
-};
-const time: MetricDefinition = { name: 'process.cpu.time', attributes: {}, unit: 's', type: 'counter', exponent: -2 };
-const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [cpu, time], slowMetrics: [] };
-/** The other node's clock is an hour behind. */
-const behindMs = 3_600_000;
-
-let { now, core, view, apply }: ViewFixture = createView();
-let sequence = 0;
-
-const pass = (ms: number) => {
-  now.monotonicMs += ms;
-  now.wallMs += ms;
-};
-const publish = (records: object, incarnation = 1) => {
-  sequence += 1;
-  const common = { origin: other, via: other, ageMs: 0, incarnation, sequence, timeMs: now.wallMs - behindMs };
-  apply(core.merge({ ...common, ...records }, now.monotonicMs));
-};
-const sampleEachSecond = (values: readonly number[], descriptorSequence = 1) => {
-  for (const [i, value] of values.entries()) {
-    pass(1_000);
-    publish({ sample: { descriptorSequence, multiples: [value, 25 * i] } });
-  }
-};
-
-beforeEach(() => {
-  ({ now, core, view, apply } = createView());
-  sequence = 0;
-  publish({ descriptor });
-});
+beforeEach(startView);
 
 describe('the history of a node', () => {
   it('continues its recap with its samples, whatever its clock says', async () => {
@@ -80,8 +58,7 @@ describe('the history of a node', () => {
 
   it('has no join at the time when this node first saw it, once its recap has the true one', async () => {
     apply({ type: 'member-changed', origin: other, state: 'alive', previous: null, incarnation: 1 });
-    const joins = async () =>
-      (await networkEvents(view, 0)).map(({ type, time }) => [type, now.wallMs - Date.parse(time)]);
+    const joins = async () => (await view.events(0)).map(({ type, time }) => [type, now.wallMs - Date.parse(time)]);
     expect(await joins()).toEqual([['joined', 0]]);
     const sinceMs = now.wallMs - behindMs - 3_000_000;
     const incidents: Incident[] = [{ type: 'stopped', sinceMs, untilMs: sinceMs, id: '', text: '1' }];
@@ -179,128 +156,5 @@ describe('the network at a past moment', () => {
     sampleEachSecond([40]);
     pass(500);
     expect((await view.nodesAt(now.wallMs))[0]?.values['system.cpu.utilization']).toBe(0.4);
-  });
-});
-
-it('ignores times of a node that are no dates', async () => {
-  const lastMs = 8.64e15;
-  const incidents = [{ type: 'critical', sinceMs: lastMs, untilMs: null, id: 'disk', text: '/ is full' }] as const;
-  const series = { metric: cpu.name, hour: [0.1], day: [], dayMaxima: [] };
-  const condition = {
-    ...{ id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 },
-    text: 'busy',
-  } as const;
-  for (const timeMs of [0, Number.MAX_SAFE_INTEGER])
-    for (const endMs of [0, lastMs]) {
-      publish({ timeMs, recap: { endMs, lag: 0, series: [series], incidents } });
-      publish({ timeMs, conditions: [{ ...condition, sinceMs: lastMs }] });
-      await expect(
-        Promise.all([networkEvents(view, 0), view.nodesAt(now.wallMs), view.nodesAt(0), view.nodes()]),
-      ).resolves.toHaveLength(4);
-    }
-});
-
-describe('the events of the last week', () => {
-  const texts = async () =>
-    (await networkEvents(view, 0, { node: other })).map(({ type, time, text }) => [
-      type,
-      (Date.parse(time) - startMs) / 1_000,
-      text,
-    ]);
-  let startMs: number;
-
-  beforeEach(() => {
-    startMs = now.wallMs;
-    const atMs = (seconds: number) => startMs - behindMs + 1_000 * seconds;
-    const incidents: Incident[] = [
-      { type: 'stopped', sinceMs: atMs(-900), untilMs: atMs(-900), id: '', text: '1' },
-      { type: 'lost', sinceMs: atMs(-600), untilMs: atMs(-500), id: '', text: '2' },
-      { type: 'critical', sinceMs: atMs(-90), untilMs: null, id: 'disk', text: '/ is full' },
-    ];
-    publish({
-      recap: { endMs: atMs(0), lag: 0, series: [{ metric: cpu.name, hour: [0.1], day: [], dayMaxima: [] }], incidents },
-    });
-  });
-
-  it('are those that a node published, at the times when they happened', async () => {
-    expect(await texts()).toEqual([
-      ['joined', -900, 'plover joined.'],
-      ['failed', -600, 'plover is missing: no records for too long.'],
-      ['recovered', -500, 'plover is running again, with version 2 instead of 1.'],
-      ['condition', -90, 'plover: / is full.'],
-    ]);
-  });
-
-  it('include what changed since then', async () => {
-    pass(60_000);
-    const cpuHigh = { ...{ id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 } } as const;
-    publish({ conditions: [{ ...cpuHigh, sinceMs: now.wallMs - behindMs - 5_000, text: 'CPU is busy' }] });
-    pass(10_000);
-    apply({ type: 'member-changed', origin: other, state: 'failed', previous: 'alive', incarnation: 1 });
-    expect((await texts()).slice(4)).toEqual([
-      ['condition', 55, 'plover: CPU is busy.'],
-      ['recovered', 60, 'Resolved: plover no longer has this problem: "/ is full".'],
-      ['failed', 60, 'plover is missing: no records for too long.'],
-    ]);
-  });
-
-  it('have the severity of a condition', async () => {
-    expect((await networkEvents(view, 0)).at(-1)).toMatchObject({ conditions: ['disk'], severity: 'critical' });
-  });
-
-  it('include the logged incidents, except an absence that the node has published itself', async () => {
-    const logged = (finding: Finding, seconds: number): LoggedIncident => {
-      const atMs = startMs + 1_000 * seconds;
-      return {
-        id: '',
-        outcome: 'resolved',
-        source: 'observed',
-        startMs: atMs,
-        lastMs: atMs + 20_000,
-        finding,
-        steps: [],
-      };
-    };
-    const missing = findingOf(other, 'missing', { name: 'plover' });
-    const zone = findingOf('', 'zone-unreachable:b', { subject: { type: 'zone', nodes: [third], name: 'b' } });
-    const incidents = [logged(missing, -550), logged(missing, -450), logged(zone, -300)];
-    const timesOf = async (type: string, node?: string) =>
-      (await networkEvents(view, 0, { node, logged: incidents })).flatMap((event) =>
-        event.type === type ? (Date.parse(event.time) - startMs) / 1_000 : [],
-      );
-    expect(await timesOf('failed')).toEqual([-600, -450]);
-    expect([await timesOf('condition'), await timesOf('condition', other)]).toEqual([[-300, -90], [-90]]);
-  });
-
-  it('include what only the stream has if all events are wanted, and no event twice', async () => {
-    const time = new Date(now.wallMs).toISOString();
-    for (const type of ['refused', 'joined', 'condition'] as const)
-      view.addEvent({ type, node: other, name: 'plover', time, text: 'seen' });
-    view.addEvent({ type: 'left', node: 'forgotten', name: 'gone', time, text: 'seen' });
-    const seen = async (hasAll: boolean) =>
-      (await networkEvents(view, 0, { hasAll })).flatMap(({ type, text }) => (text === 'seen' ? type : []));
-    expect([await seen(false), await seen(true)]).toEqual([['left'], ['refused', 'left']]);
-  });
-
-  it('have no time in the future, although the clock of the node was set back', async () => {
-    publish({ timeMs: now.wallMs - 2 * behindMs, recap: view.record(recapKind, other) as Recap });
-    expect(await texts()).toEqual([]);
-  });
-
-  it('say that a node shut down', async () => {
-    apply({ type: 'member-changed', origin: other, state: 'left', previous: 'alive', incarnation: 1 });
-    expect([(await texts()).at(-1)?.[2], view.timeline().at(-1)?.text]).toEqual([
-      'plover shut down.',
-      'plover shut down.',
-    ]);
-  });
-
-  it('are the conditions at a past moment', async () => {
-    pass(60_000);
-    publish({ conditions: [] });
-    const conditionsAt = async (seconds: number) =>
-      (await view.nodesAt(startMs + 1_000 * seconds))[0]?.conditions?.map(({ id }) => id);
-    sampleEachSecond([1]);
-    expect([await conditionsAt(61), await conditionsAt(30)]).toEqual([undefined, ['disk']]);
   });
 });
