@@ -27,7 +27,7 @@ it.each(releasedSamples)('%s is read whole as %s wrote it', async (name, release
   const sample = { ...samples, ...operatorSamples }[name];
   const file = fileInMemory();
   await file.write(readFileSync(join(fixtures, release, 'samples', name), 'utf8'));
-  expect(await sample?.read(file)).toEqual(sample?.expectedFromRelease ?? sample?.expected ?? 'a sample');
+  expect(await sample?.read(file)).toEqual(sample?.expectedFromRelease?.[release] ?? sample?.expected ?? 'a sample');
 });
 
 it('every file that the sources declare has a fixture', () => {

@@ -99,8 +99,8 @@ export interface Sample {
   readonly read: (file: StoredFile) => Promise<unknown>;
   /** What `read` must return. */
   readonly expected: unknown;
-  /** What `read` must return for the samples of the releases, if today's sample has gained fields. */
-  readonly expectedFromRelease?: unknown;
+  /** What `read` must return for the sample of a release, if today's sample has gained fields since that release. */
+  readonly expectedFromRelease?: Readonly<Record<string, unknown>>;
 }
 
 const workerEnd = { unit: 'worker.service', side: 'client', port: 6_379 } as const;
@@ -459,7 +459,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   'series-0': seriesSample,
   'series-losses.json': {
     ...textSample(JSON.stringify, (text) => parseState(lossesFile, text), { ...seriesLosses, beganAtMs: timeMs }),
-    expectedFromRelease: seriesLosses,
+    expectedFromRelease: { '0.8.0': seriesLosses, '0.9.0': seriesLosses },
   },
   'workload-changes.json': stateSample(workloadChangesFile, {
     scope: 'a',
