@@ -5,9 +5,12 @@ import { delimiter, join } from 'node:path';
 /** The folder for programs that tools.mjs fetches without installing them in the system. */
 export const toolCache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-tools');
 
-/** The PATH of all tests. The PATH of a user who is not root often lacks the `sbin` folders. */
+/**
+ * The PATH of all tests. The cache comes first, because its programs replace older releases of the system. The PATH of a
+ * user who is not root often lacks the `sbin` folders.
+ */
 export const testPath = [
-  ...new Set([...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/sbin', toolCache]),
+  ...new Set([toolCache, ...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/sbin']),
 ].join(delimiter);
 
 /**

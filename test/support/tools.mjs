@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findBrowser } from '../processes/ui/browser-path.mjs';
 import { findHelm } from './helm.mjs';
-import { isInstalled, toolCache } from './installed.mjs';
+import { findProgram, isInstalled, toolCache } from './installed.mjs';
 
 /**
  * @typedef {object} Tool
@@ -48,7 +48,7 @@ const tools = {
   nginx: { unpack: 'nginx' },
   ntfy: { conda: 'ntfy=2.21.0' },
   openssl: { apt: 'openssl' },
-  promtool: { unpack: 'prometheus' },
+  promtool: { script: 'build-prometheus.sh' },
   ps: { apt: 'procps' },
   'redis-server': { unpack: 'redis-server', hasLibraries: true },
   serf: { unpack: 'serf' },
@@ -77,7 +77,14 @@ export function describeMissingTool(name) {
 function isMissing(name) {
   if (name === 'chromium') return findBrowser() === undefined;
   if (name === 'helm3' || name === 'helm4') return findHelm(name === 'helm3' ? 3 : 4) === undefined;
+  if (name === 'promtool') return !hasPromtool3();
   return !isInstalled(name);
+}
+
+/** A range of Prometheus 2 includes its start, so rules can pass with that release and fail for users. */
+function hasPromtool3() {
+  const { stdout, stderr } = spawnSync(findProgram('promtool') ?? 'promtool', ['--version'], { encoding: 'utf8' });
+  return /version 3\./.test(`${stdout}${stderr}`);
 }
 
 /**
