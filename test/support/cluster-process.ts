@@ -7,6 +7,7 @@ import type { NodesResponse } from '@starling/contract';
 import { freePorts } from '../../services/cli/src/cluster/free-ports.ts';
 import { clusterPaths } from '../../services/cli/src/cluster/cluster-paths.ts';
 import { defaultRules } from '../../services/monitor/src/core/rules/rules.ts';
+import type { CommandResult } from './command-in-process.ts';
 import { runOnExit } from './run-on-exit.ts';
 import { eventually } from './eventually.ts';
 
@@ -14,12 +15,6 @@ const program = join(import.meta.dirname, '..', '..', 'services', 'cli', 'bin', 
 const startDeadlineMs = 90_000;
 /** Switches all default rules off: the state of the machine that runs the tests must not change their results. */
 export const noRules = JSON.stringify(Object.fromEntries(Object.keys(defaultRules).map((name) => [name, false])));
-
-export interface CommandResult {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 export interface ClusterProcess {
   /** The address of the visualizer. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { WebSocket } from 'ws';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { cluster, type NodeProcess, nodeProgram, type ProcessNetwork, writeLeaf } from '../integration/node-process.ts';
-import type { CommandResult } from '../../support/cluster-process.ts';
+import type { CommandResult } from '../../support/command-in-process.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { Programs } from './released-build.ts';
 import { root } from './releases.ts';

@@ -19,14 +19,14 @@ beforeEach(() => {
   };
 });
 
-/** Serves the session and the list of receivers, and records the last credentials. */
+/** Serves the session and the list of events, and records the last credentials. */
 async function serveGateway() {
   const gateway = { url: '', authorization: undefined as string | undefined };
   const asOf = { node: 'ab'.repeat(32), name: 'web-1', time: '2026-01-01T00:00:00.000Z' };
   const server = createServer(({ url, headers: { authorization } }, reply) => {
     gateway.authorization = authorization;
     const session = { tokenScope: 'write', isSignedIn: authorization === `Bearer ${token}` };
-    reply.end(JSON.stringify(url === paths.session ? session : { asOf, receivers: [] }));
+    reply.end(JSON.stringify(url === paths.session ? session : { asOf, events: [] }));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close().closeAllConnections());
@@ -53,9 +53,9 @@ it('later commands ask the saved gateway with its token, and no other gateway ge
   expect(await connect(saved.url, `${token}\r\n`)).toMatch(/^0 Commands now ask http:/);
   expect(statSync(join(home, 'starling', 'gateway.json')).mode & 0o777).toBe(0o600);
   saved.authorization = undefined;
-  expect(await run('notify', 'test', '--dry-run', '--json')).toMatch(/^0 {.*"receivers"/s);
+  expect(await run('history', '--events', '--json')).toMatch(/^0 {.*"events"/s);
   expect(saved.authorization).toBe(`Bearer ${token}`);
-  expect(await run('notify', 'test', '--dry-run', '--url', other.url)).toMatch(/^0 /);
+  expect(await run('history', '--events', '--url', other.url)).toMatch(/^0 /);
   expect(other.authorization).toBeUndefined();
 });
 

@@ -7,6 +7,7 @@ import {
   fallbackText,
   type GatewayStatus,
   groupByVersion,
+  isExpected,
   type NodesResponse,
   nounOfMembers,
   paths,
@@ -42,7 +43,7 @@ export const status = defineCommand({
   async run({ all, json, ...target }): Promise<number> {
     const api = await ApiClient.open(target);
     const answer = await api.ask('listNodes');
-    const { asOf, nodes, counts } = answer;
+    const { asOf, nodes } = answer;
     if (target.from === undefined) await explainFallback(api.url, asOf.time);
     if (json) process.stdout.write(`${printableJson(answer)}\n`);
     else {
@@ -51,7 +52,8 @@ export const status = defineCommand({
       const members = formatMembers(answer, all ? nodes.length : maxRows, { replicaCpu });
       process.stdout.write(`${headline}\n${members}${formatTcpPeers(await api.ask('listPeers'))}`);
     }
-    return counts.failed === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
+    const isMissing = nodes.some((node) => node.state === 'failed' && isExpected(node));
+    return isMissing ? commandExitCodes.unhealthy : commandExitCodes.done;
   },
 });
 

@@ -1,12 +1,12 @@
 /** Extends `starling join` and `starling replace-root` by the receivers and the policy of a host. */
-import { readSinks } from '@starling/monitor/alerting/notifications/addresses';
 import { joinCommand } from '../../commands/join.ts';
 import { replaceRootCommand } from '../../commands/replace-root.ts';
 import { MonitorClient } from '../monitor-client.ts';
 import { signPolicyOfHosts, updatePolicy } from '../hosts/carried-policy.ts';
+import { canNotify } from '../hosts/receivers.ts';
 
 export const join = joinCommand({
-  canNotify: (receivers) => readSinks(receivers).ok,
+  canNotify,
   updatePolicy: (host, step) => updatePolicy(new MonitorClient(host.path), step),
 });
 

@@ -15,6 +15,7 @@ import { makeInvitation } from '../../hosts/keyed-invitation.ts';
 import { OperatorFolder } from '../../hosts/operator-folder.ts';
 import { installedWords } from '../../hosts/ssh.ts';
 import { tokenOfHost } from '../../hosts/token.ts';
+import { canNotify } from './receivers.ts';
 
 const closedGateway = { STARLING_CLUSTER: 'starling' };
 const secretTopic = 'ntfy:https://ntfy.sh/new-secret';
@@ -65,7 +66,7 @@ async function setUp(...initFlags: string[]) {
   const deliver = (name: string) =>
     applyHostChange(
       new HostFolder(join(scratch, name)),
-      parseHostChange(readFileSync(join(scratch, `${name}.input`), 'utf8'), () => true),
+      parseHostChange(readFileSync(join(scratch, `${name}.input`), 'utf8'), canNotify),
     );
   const answerWith = (name: string, script: string) => writeFileSync(join(scratch, `${name}.script`), script);
   return { folder, operator, invite, deliver, answerWith };
@@ -216,7 +217,7 @@ it('a host that has its files when ssh breaks off is not said to have failed, an
 
 it.each(['', 'null', '{"name":"a","cluster":"b","notify":"https://a.example/secret\\nSTARLING_LOGS=true"}'])(
   'the change %j is rejected without being quoted',
-  (text) => expect(() => parseHostChange(text, () => true)).toThrow(/^This release cannot read the change/),
+  (text) => expect(() => parseHostChange(text, canNotify)).toThrow(/^This release cannot read the change/),
 );
 
 it('sign-out gives each gateway a new token, keeps the commands working, and names a host that ignores the change', async () => {

@@ -40,6 +40,11 @@ export function rejectNewUnusableAddresses(addresses: string, earlierAddresses: 
   if (sentence !== undefined) throw new UsageError(`${source}: ${sentence}`);
 }
 
+/** Returns whether a node of this release understands all the addresses. */
+export function canNotify(addresses: string): boolean {
+  return readSinks(addresses).ok;
+}
+
 /** Returns the names of the receivers, which contain no secret. */
 export function receiverNames(addresses: string): string[] {
   const sinks = readSinks(addresses);
