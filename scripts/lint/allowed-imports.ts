@@ -155,6 +155,7 @@ export const allowedImports: readonly ImportRule[] = [
       // The watchers load the Kubernetes client, so only the monitor's part of a node imports them, on demand.
       'monitor/watchers': ['monitor/{*.ts,api,machine,platform,records,core}', areas],
       'monitor/{gateway,node,prometheus}': everything,
+      'monitor/doors': ['monitor/{*.ts,core}', areas],
       // A new folder needs a row.
       'monitor/*': [],
     },

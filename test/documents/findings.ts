@@ -1,6 +1,6 @@
 /** docs/reference/findings.md, from the table of causes. Alerts link to its headings. */
-import type { FindingKind, FaultClass } from '@starling/monitor/core/findings/finding-kind';
-import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
+import type { FindingKind, FaultClass } from '../../services/monitor/src/core/findings/finding-kind.ts';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
 import { page } from './markdown.ts';
 
 const classTitles: Readonly<Record<FaultClass, string>> = {

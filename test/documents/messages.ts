@@ -1,6 +1,6 @@
 /** Generates docs/reference/messages.txt, which has the messages of every kind of finding as a chat gets them. */
 import { describeAffected, type Finding } from '@starling/monitor/api';
-import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
 import { withFaultsOfMostMachines } from '../../services/monitor/src/core/causes/most-machines.ts';
 import { Graph } from '../../services/monitor/src/core/causes/graph.ts';
 import { withHarmsAndLeads } from '../../services/monitor/src/core/causes/leads.ts';

@@ -1,5 +1,5 @@
 /** Generates docs/reference/record-kinds.md and record-layouts.md from the list of kinds. */
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { recordKinds } from '@starling/monitor/record-kinds';
 import { isVolatileKind } from '@starling/gossip/format';
 import type { Layout } from '../../services/telemetry/src/records/record-kind.ts';
 import { code, page, table } from './markdown.ts';

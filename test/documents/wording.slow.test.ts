@@ -1,6 +1,6 @@
 /** Every kind of finding passes through every output, on machines and services whose names are English verbs. */
 import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/monitor/api';
-import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
 import { describe, expect, it } from 'vitest';
 import { formatStatusOfTeam } from '../../services/cli/src/monitor/commands/status.ts';
 import type { MessageItem } from '../../services/monitor/src/alerting/notifications/message.ts';

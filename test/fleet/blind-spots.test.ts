@@ -1,5 +1,8 @@
 /** What a node cannot watch is listed, and what it has watched and no longer can is one warning. */
-import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type {
+  ProbeRequest,
+  ProbeResult as ServiceProbeResult,
+} from '../../services/monitor/src/platform/probes/probes.ts';
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.ts';
 import { runCommand } from './rig/command-line.ts';

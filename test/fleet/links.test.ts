@@ -1,6 +1,10 @@
 /** How the senders learn where the web UI is. */
 import { type EntrySigner, signEntry } from '@starling/gossip/format';
-import { pageAddressCodec, pageEntryKey, pageKind } from '@starling/monitor/alerting/notifications/page-record';
+import {
+  pageAddressCodec,
+  pageEntryKey,
+  pageKind,
+} from '../../services/monitor/src/alerting/notifications/page-record.ts';
 import { expect, it } from 'vitest';
 import { cluster } from '../protocol/simulator/src/toy-crypto.ts';
 import { Fleet } from './rig/fleet.ts';

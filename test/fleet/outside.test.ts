@@ -1,6 +1,9 @@
 /** A host watches a cluster from outside (docs/operate/outside.md). test/hosts/kubernetes/outside.test.ts has the real cluster. */
 import { signEntry } from '@starling/gossip/format';
-import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type {
+  ProbeRequest,
+  ProbeResult as ServiceProbeResult,
+} from '../../services/monitor/src/platform/probes/probes.ts';
 import { packPolicy, policyEntryKey, policyKind } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
 import { Fleet } from './rig/fleet.ts';

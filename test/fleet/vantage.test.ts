@@ -1,5 +1,8 @@
 /** A host asks its sites as a visitor does, and its peers confirm that the ports can be reached from outside. */
-import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type {
+  ProbeRequest,
+  ProbeResult as ServiceProbeResult,
+} from '../../services/monitor/src/platform/probes/probes.ts';
 import { expect, it } from 'vitest';
 import { Fleet } from './rig/fleet.ts';
 import { nginx } from './rig/layouts.ts';

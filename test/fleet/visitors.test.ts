@@ -1,5 +1,8 @@
 /** Harm is what a visitor would call harm, and what an owner removes or announces on purpose pages nobody. */
-import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type {
+  ProbeRequest,
+  ProbeResult as ServiceProbeResult,
+} from '../../services/monitor/src/platform/probes/probes.ts';
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.ts';
 import { RecordedEngine } from './rig/docker.ts';

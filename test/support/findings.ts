@@ -1,8 +1,8 @@
 import type { Finding } from '@starling/monitor/api';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { completeFinding, type FindingDraft } from '@starling/monitor/core/findings/finder';
-import { Graph } from '@starling/monitor/core/causes/graph';
-import { groupFindings } from '@starling/monitor/core/causes/grouping';
+import { kindOf } from '../../services/monitor/src/core/findings/finding-kinds.ts';
+import { completeFinding, type FindingDraft } from '../../services/monitor/src/core/findings/finder.ts';
+import { Graph } from '../../services/monitor/src/core/causes/graph.ts';
+import { groupFindings } from '../../services/monitor/src/core/causes/grouping.ts';
 
 /** A finding about one node. Its cause is the start of its id, as for a condition. */
 export function findingOf(node: string, id: string, fields: Partial<FindingDraft> & { name?: string } = {}): Finding {

@@ -3,7 +3,7 @@
  * only in memory. They deliver the bundles of the machines, and take their share of digests and announcements.
  */
 import { createHash, sign, X509Certificate } from 'node:crypto';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { recordKinds } from '@starling/monitor/record-kinds';
 import {
   createEngine,
   decodeMessage,

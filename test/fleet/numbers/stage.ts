@@ -1,6 +1,6 @@
 /** Stages a story on real nodes of the virtual fleet. The nodes run only the features that a number passes on its way. */
 import { groupBy } from '@starling/contract';
-import { nodeFeatures } from '@starling/monitor/node-features';
+import { nodeFeatures } from '../../../services/monitor/src/node-features.ts';
 import type { ListedFeature } from '../../../services/telemetry/src/feature/feature-list.ts';
 import { debian } from '../rig/debian.ts';
 import { RecordedEngine } from '../rig/docker.ts';

@@ -1,7 +1,7 @@
 /** Connects the node of a machine to a made-up cluster: its API server, its DNS, its Services and its kube-proxy. */
-import type { ApiServerProbe } from '@starling/monitor/platform/kubernetes/api-server';
-import type { Cluster, ClusterSnapshot } from '@starling/monitor/platform/kubernetes/cluster';
-import type { Probes } from '@starling/monitor/platform/probes/probes';
+import type { ApiServerProbe } from '../../../services/monitor/src/platform/kubernetes/api-server.ts';
+import type { Cluster, ClusterSnapshot } from '../../../services/monitor/src/platform/kubernetes/cluster.ts';
+import type { Probes } from '../../../services/monitor/src/platform/probes/probes.ts';
 import { machineOf } from '../../../services/monitor/src/watchers/cluster.ts';
 import { readMachineLabels } from '../../../services/telemetry/src/kubernetes/machine-labels.ts';
 import type { MadeUpCluster } from './cluster.ts';

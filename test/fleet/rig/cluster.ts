@@ -8,8 +8,8 @@ import type {
   ClusterWorkload,
   Declaration,
   DeclaredObject,
-} from '@starling/monitor/platform/kubernetes/cluster';
-import type { Labels, PodState, WorkloadPod } from '@starling/monitor/platform/kubernetes/pods';
+} from '../../../services/monitor/src/platform/kubernetes/cluster.ts';
+import type { Labels, PodState, WorkloadPod } from '../../../services/monitor/src/platform/kubernetes/pods.ts';
 import { declarationOfWorkload, declaredService } from '../../../services/monitor/src/watchers/declarations.ts';
 import { warningOf } from '../../../services/monitor/src/watchers/workloads.ts';
 import { recorded } from '../../support/recorded-cluster.ts';

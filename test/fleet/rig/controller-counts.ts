@@ -1,6 +1,6 @@
 /** The metrics of the pods of the made-up ingress controller. Without an entry in `traffic`, nobody visits the sites. */
-import type { PageRequest } from '@starling/monitor/platform/probes/probes';
-import type { PodEndpoint } from '@starling/monitor/platform/kubernetes/cluster';
+import type { PageRequest } from '../../../services/monitor/src/platform/probes/probes.ts';
+import type { PodEndpoint } from '../../../services/monitor/src/platform/kubernetes/cluster.ts';
 import type { MadeUpCluster, Pod } from './cluster.ts';
 import type { Machine } from './machine.ts';
 import { answerPage, metricsPort, type SiteTraffic, TraefikMetrics, visit } from './router.ts';

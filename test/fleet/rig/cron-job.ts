@@ -1,5 +1,5 @@
 /** A CronJob of a made-up cluster. Its runs may overlap, as by default. */
-import type { ClusterCronJob } from '@starling/monitor/platform/kubernetes/cluster';
+import type { ClusterCronJob } from '../../../services/monitor/src/platform/kubernetes/cluster.ts';
 import { type Duration, toMs } from './time.ts';
 
 export class MadeUpCronJob {

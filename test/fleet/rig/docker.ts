@@ -3,7 +3,7 @@
  * a proxy with the published port 8080, an application and a database.
  */
 import { readFileSync } from 'node:fs';
-import type { PageRequest } from '@starling/monitor/platform/probes/probes';
+import type { PageRequest } from '../../../services/monitor/src/platform/probes/probes.ts';
 import {
   MadeUpNamespace,
   type Outcome,

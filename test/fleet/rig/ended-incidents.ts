@@ -1,7 +1,7 @@
 /** Watches the incident log of every node, and notes each ended incident whose title, members or times change. */
 import { type WholeIncident, wholeIncidentsOf } from '@starling/monitor/api';
-import { describeIncident } from '@starling/monitor/core/incidents/incident';
-import type { Findings } from '@starling/monitor/core/findings/findings';
+import { describeIncident } from '../../../services/monitor/src/core/incidents/incident.ts';
+import type { Findings } from '../../../services/monitor/src/core/findings/findings.ts';
 import type { Fleet } from './fleet.ts';
 
 /** An incident counts as ended once two looks in a row have found it closed and equal. */

@@ -11,7 +11,7 @@
 import type { Person } from '@starling/contract';
 import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import type { Finding, MonitorRouteHandlers, PolicyResponse } from '@starling/monitor/api';
-import type { ProbeRequest } from '@starling/monitor/platform/probes/probes';
+import type { ProbeRequest } from '../../../services/monitor/src/platform/probes/probes.ts';
 import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/monitor/policy';
 import { type Random, seededRandom } from '@starling/gossip';
 import { cluster } from '../../protocol/simulator/src/toy-crypto.ts';

@@ -1,10 +1,17 @@
 /** A made-up ingress controller that answers as Traefik does, with the Ingresses that it serves. */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterNetworkPolicy } from '@starling/monitor/platform/kubernetes/network-policies';
-import type { ClusterRoute, RoutedService, RouteSnapshot } from '@starling/monitor/platform/kubernetes/routes';
-import type { DeclaredObject } from '@starling/monitor/platform/kubernetes/cluster';
-import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type { ClusterNetworkPolicy } from '../../../services/monitor/src/platform/kubernetes/network-policies.ts';
+import type {
+  ClusterRoute,
+  RoutedService,
+  RouteSnapshot,
+} from '../../../services/monitor/src/platform/kubernetes/routes.ts';
+import type { DeclaredObject } from '../../../services/monitor/src/platform/kubernetes/cluster.ts';
+import type {
+  ProbeRequest,
+  ProbeResult as ServiceProbeResult,
+} from '../../../services/monitor/src/platform/probes/probes.ts';
 import { networkPolicyOf } from '../../../services/monitor/src/watchers/network-policies.ts';
 import { counterNamesOfIngress } from '../../../services/monitor/src/watchers/counter-names.ts';
 import { declaredIngress } from '../../../services/monitor/src/watchers/declarations.ts';

@@ -1,5 +1,8 @@
 /** The network between the made-up machines: who reaches whom, with which loss and delay, and which names exist. */
-import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type {
+  ProbeRequest,
+  ProbeResult as ServiceProbeResult,
+} from '../../../services/monitor/src/platform/probes/probes.ts';
 import type { Random } from '@starling/gossip';
 import type { Machine, MachineSpec } from './machine.ts';
 

@@ -3,10 +3,10 @@
  * where it says that it has not seen an end. The check reads the lists as they are, so it lets no time pass.
  */
 import { groupBy } from '@starling/contract';
-import { isAbsence, kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import type { Findings } from '@starling/monitor/core/findings/findings';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { networkIncidents } from '@starling/monitor/network-incidents';
+import { isAbsence, kindOf } from '../../../services/monitor/src/core/findings/finding-kinds.ts';
+import type { Findings } from '../../../services/monitor/src/core/findings/findings.ts';
+import type { LoggedIncident } from '../../../services/monitor/src/core/incidents/incident.ts';
+import { networkIncidents } from '../../../services/monitor/src/network-incidents.ts';
 import type { Fleet } from './fleet.ts';
 import type { Machine } from './machine.ts';
 import { epochMs } from './time.ts';

@@ -1,6 +1,10 @@
 /** Answers the probes of checks and the queries to DNS from the state of the made-up services and network. */
 import { isIP } from 'node:net';
-import type { ProbeRequest, Probes, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import type {
+  ProbeRequest,
+  Probes,
+  ProbeResult as ServiceProbeResult,
+} from '../../../services/monitor/src/platform/probes/probes.ts';
 import type { Machine } from './machine.ts';
 import { readPageOn } from './router.ts';
 import type { Service } from './service.ts';

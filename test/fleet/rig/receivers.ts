@@ -1,6 +1,6 @@
 /** The services that get the notifications of the fleet: a chat for people, and a webhook for programs. */
 import type { Finding } from '@starling/monitor/api';
-import type { ReceiverTransport } from '@starling/monitor/core/feature/receiver-transport';
+import type { ReceiverTransport } from '../../../services/monitor/src/core/feature/receiver-transport.ts';
 import { DeliveryError } from '../../../services/monitor/src/alerting/notifications/delivery-queue.ts';
 import type { Machine } from './machine.ts';
 import type { VirtualProcess } from './time.ts';

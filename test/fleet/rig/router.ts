@@ -1,5 +1,5 @@
 /** Made-up routers that count the requests of made-up visitors: nginx in its access log, and Traefik in its metrics. */
-import type { PageRequest } from '@starling/monitor/platform/probes/probes';
+import type { PageRequest } from '../../../services/monitor/src/platform/probes/probes.ts';
 import type { Fleet } from './fleet.ts';
 import type { Machine } from './machine.ts';
 import { outcomeOf } from './visitors.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RecordKind } from '@starling/telemetry/records';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { recordKinds } from '@starling/monitor/record-kinds';
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../protocol/vectors/keys.ts';
 import { importReleased } from './released-build.ts';

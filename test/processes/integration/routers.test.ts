@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openFiles, openSystemHost } from '@starling/telemetry/machine';
 import { openMachine } from '../../../services/monitor/src/machine/machine.ts';
-import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
+import { openSystemProbes } from '../../../services/monitor/src/platform/probes/system-probes.ts';
 import { TimerScheduler } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';

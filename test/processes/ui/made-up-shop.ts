@@ -9,9 +9,9 @@ import {
   incidentIdOf,
   type WorkloadsResponse,
 } from '@starling/monitor/api';
-import { completeFinding } from '@starling/monitor/core/findings/finder';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { notificationsKind } from '@starling/monitor/records/notification-records';
+import { completeFinding } from '../../../services/monitor/src/core/findings/finder.ts';
+import type { LoggedIncident } from '../../../services/monitor/src/core/incidents/incident.ts';
+import { notificationsKind } from '../../../services/monitor/src/records/notification-records.ts';
 import { toListedChange } from '../../../services/monitor/src/past/changes/change-types.ts';
 import { type JournalEntry, journalKind, makeChange } from '../../../services/monitor/src/past/changes/record.ts';
 import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.ts';

@@ -4,7 +4,7 @@ import type { NodeProof } from '../../../services/telemetry/src/view/network-rea
 import { NetworkState, type NetworkStateOptions } from '../../../services/telemetry/src/view/network-state.ts';
 import type { MadeUpNode } from './made-up-node.ts';
 import type { MadeUpOverlay } from './made-up-overlay.ts';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { recordKinds } from '@starling/monitor/record-kinds';
 
 export interface MadeUpViewOptions {
   readonly overlay: MadeUpOverlay;

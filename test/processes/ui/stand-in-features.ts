@@ -7,8 +7,8 @@ import type {
   MonitorRouteHandlers,
   PodsResponse,
 } from '@starling/monitor/api';
-import { type FinderView, finderViewOf } from '@starling/monitor/core/findings/finder';
-import type { Findings } from '@starling/monitor/core/findings/findings';
+import { type FinderView, finderViewOf } from '../../../services/monitor/src/core/findings/finder.ts';
+import type { Findings } from '../../../services/monitor/src/core/findings/findings.ts';
 import { fromHex } from '@starling/gossip';
 import { changeHandlers } from '../../../services/monitor/src/past/changes/handlers.ts';
 import { withPrecedingChanges } from '../../../services/monitor/src/past/changes/preceding.ts';

@@ -1,6 +1,6 @@
 /** The real feature of reports on a made-up node. The node stores nothing, and its messages leave after half a minute. */
 import { type CheckResult, type MonitorRouteHandlers, startMsOf } from '@starling/monitor/api';
-import type { Findings } from '@starling/monitor/core/findings/findings';
+import type { Findings } from '../../../services/monitor/src/core/findings/findings.ts';
 import { changesDuring } from '../../../services/monitor/src/past/changes/during.ts';
 import { reportsFeature } from '../../../services/monitor/src/past/reports/node.ts';
 import type { MadeUpView } from './made-up-view.ts';

@@ -28,7 +28,7 @@ import {
   parseSpiffeId,
   peekBundle,
 } from '@starling/gossip';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { recordKinds } from '@starling/monitor/record-kinds';
 import { describe, expect, it } from 'vitest';
 import { randomBytes } from '../../../services/gossip/src/state/random.ts';
 import { decodeMessage } from '../../../services/gossip/src/format/codec.ts';

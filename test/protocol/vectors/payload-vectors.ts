@@ -1,6 +1,6 @@
 /** payloads.json (docs/MONITOR-RECORDS.md 12.6), and the codec of each kind. */
 import type { RecordKind } from '@starling/telemetry/records';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { recordKinds } from '@starling/monitor/record-kinds';
 import * as format from '@starling/gossip/format';
 import { plain, type Plain } from './keys.ts';
 

@@ -13,7 +13,7 @@ import {
   type ServicesResponse,
   type ServiceStatus,
 } from '@starling/monitor/api';
-import { parseSubject } from '@starling/monitor/core/causes/subject';
+import { parseSubject } from '@starling/monitor/cli';
 import { UnknownPathError } from '../gateway-client.ts';
 import { formatTable } from '../table.ts';
 import { timeOf } from '../terminal.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AddressBook } from '@starling/monitor/traffic/dependencies/addresses';
+import { AddressBook } from '../traffic/dependencies/addresses.ts';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { readTcpSockets } from './connections.ts';
 import type { Host } from '../../../telemetry/src/machine/host.ts';

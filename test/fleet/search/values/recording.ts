@@ -6,10 +6,10 @@ import type { AsOf, NodeStatus } from '@starling/contract';
 import type { Finding } from '@starling/monitor/api';
 import type { FeatureList } from '@starling/telemetry/feature';
 import type { ListedFeature } from '../../../../services/telemetry/src/feature/feature-list.ts';
-import type { Findings } from '@starling/monitor/core/findings/findings';
-import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
-import type { RunningFeature } from '@starling/monitor/core/feature/feature';
-import { nodeFeatures } from '@starling/monitor/node-features';
+import type { Findings } from '../../../../services/monitor/src/core/findings/findings.ts';
+import type { Needs, NodeServices } from '../../../../services/monitor/src/core/feature/needs.ts';
+import type { RunningFeature } from '../../../../services/monitor/src/core/feature/feature.ts';
+import { nodeFeatures } from '../../../../services/monitor/src/node-features.ts';
 import { withdrawalsKind } from '../../../../services/monitor/src/core/rules/withdrawals.ts';
 import type { Graph } from '../../../../services/monitor/src/core/causes/graph.ts';
 import {

@@ -4,9 +4,9 @@
  */
 import type { AsOf } from '@starling/contract';
 import type { Finding } from '@starling/monitor/api';
-import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
-import { Findings } from '@starling/monitor/core/findings/findings';
-import { readSinks } from '@starling/monitor/alerting/notifications/addresses';
+import type { ExceptionSwitch } from '../../../../services/monitor/src/core/findings/exceptions.ts';
+import { Findings } from '../../../../services/monitor/src/core/findings/findings.ts';
+import { readSinks } from '../../../../services/monitor/src/alerting/notifications/addresses.ts';
 import type { Now, ReplicatedEntry } from '@starling/gossip';
 import { StallMeter } from '@starling/runtime';
 import type { GraphPart } from '../../../../services/monitor/src/core/causes/subject.ts';

@@ -1,7 +1,7 @@
 import type { IncidentInfo, IncidentResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.ts';
-import { answerOf } from '@starling/monitor/past/reports/report';
+import { answerOf } from '../../../../monitor/src/past/reports/report.ts';
 import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.ts';
 
 const asOf = { node: 'a', name: 'a', time: '2026-12-22T16:00:00.000Z' };

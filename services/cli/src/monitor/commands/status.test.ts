@@ -1,12 +1,12 @@
 import type { NodeSummary, Peer } from '@starling/contract';
 import type { MonitorNodesResponse } from '@starling/monitor/api';
 import { happened, inState } from '@starling/monitor/api';
-import { completeFinding, type FindingDraft } from '@starling/monitor/core/findings/finder';
-import { findingsOf } from '@starling/monitor/status-findings';
-import { Graph } from '@starling/monitor/core/causes/graph';
-import { groupFindings } from '@starling/monitor/core/causes/grouping';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { quietIf } from '@starling/monitor/core/findings/quiet';
+import { completeFinding, type FindingDraft } from '../../../../monitor/src/core/findings/finder.ts';
+import { findingsOf } from '../../../../monitor/src/status-findings.ts';
+import { Graph } from '../../../../monitor/src/core/causes/graph.ts';
+import { groupFindings } from '../../../../monitor/src/core/causes/grouping.ts';
+import { kindOf } from '../../../../monitor/src/core/findings/finding-kinds.ts';
+import { quietIf } from '../../../../monitor/src/core/findings/quiet.ts';
 import { expect, it, vi } from 'vitest';
 import { formatTcpPeers } from '../../commands/status.ts';
 import { fetchReplicaCpu } from '../../member-table.ts';

@@ -31,8 +31,7 @@ import {
   rowsOfIncident,
   sortFindings,
 } from '@starling/monitor/api';
-import { findingsOf } from '@starling/monitor/status-findings';
-import { runningElsewhere, withOtherSides } from '@starling/monitor/members/links/other-sides';
+import { findingsOf, runningElsewhere, withOtherSides } from '@starling/monitor/cli';
 import { defineCommand } from '../../command.ts';
 import { explainFallback, formatMembers, formatTcpPeers, maxRows, statusDeclaration } from '../../commands/status.ts';
 import { fetchFrom, isHostFolder, queryFlags } from '../../gateway-client.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { syncBuiltinESMExports } from 'node:module';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pageAddressCodec, pageKind } from '@starling/monitor/alerting/notifications/page-record';
+import { pageAddressCodec, pageKind } from '../../../../monitor/src/alerting/notifications/page-record.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { runInProcess } from '../../../../../test/support/command-in-process.ts';
 import { serveForTest } from '../../../../../test/support/receiver-imitations.ts';

@@ -1,12 +1,7 @@
 /** Tells a running network where its web UI is. */
 import { lookup } from 'node:dns/promises';
 import type { PageResponse } from '@starling/monitor/api';
-import {
-  pageAddressCodec,
-  pageAddressLimits,
-  pageEntryKey,
-  pageKind,
-} from '@starling/monitor/alerting/notifications/page-record';
+import { pageAddressCodec, pageAddressLimits, pageEntryKey, pageKind } from '@starling/monitor/cli';
 import { signEntry } from '@starling/gossip/format';
 import { useGateway } from '../../gateway-client.ts';
 import { commandName } from '../../installation.ts';

@@ -1,5 +1,5 @@
 /** The receivers of notifications in the operator's folder, and the choice of the hosts that send to them. */
-import { readSinks, splitAddresses } from '@starling/monitor/alerting/notifications/addresses';
+import { readSinks, splitAddresses } from '@starling/monitor/cli';
 import { readOptionalTextFile } from '@starling/runtime';
 import { writeFileAtomically } from '../../files.ts';
 import { CommandError, UsageError } from '../../usage.ts';

@@ -1,7 +1,7 @@
 /** How the start and the end of a run change the state of a job, and the text of metrics in which the node reads that state. */
 import { dayMs } from '@starling/contract';
 import { ignoredOptionMetric, jobMetrics, openRunMetric } from '@starling/telemetry/records';
-import type { Liveness } from '@starling/monitor/machine/job-runs';
+import type { Liveness } from '@starling/monitor/jobs';
 import type { JobOptions } from './job-options.ts';
 import type { Schedule } from './schedule.ts';
 

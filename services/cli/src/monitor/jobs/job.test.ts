@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Liveness } from '@starling/monitor/machine/job-runs';
+import type { Liveness } from '@starling/monitor/jobs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { main } from '../../main.ts';
 import { JobFile } from './job-file.ts';

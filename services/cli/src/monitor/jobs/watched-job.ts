@@ -1,7 +1,7 @@
 /** Records the start and the end of a job's run. A backup matters more than its monitoring, so every error here is only a warning. */
 import { readFileSync, readlinkSync } from 'node:fs';
 import { printable } from '@starling/contract';
-import { identifyProcess, livenessOf, type ProcFiles } from '@starling/monitor/machine/job-runs';
+import { identifyProcess, livenessOf, type ProcFiles } from '@starling/monitor/jobs';
 import { isFileError } from '../../files.ts';
 import { looksLikeInvitation } from '../../hosts/invitation.ts';
 import { JobFile } from './job-file.ts';
