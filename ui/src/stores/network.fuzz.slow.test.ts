@@ -339,7 +339,7 @@ function lenient(schema: unknown): unknown {
   );
 }
 
-it('accepts only messages that a second validator of the same monitorSchemas accepts', () => {
+it('accepts only messages that a second validator of the same schemas accepts', () => {
   const random = fuzzRandom(43);
   const lenientSchemas: Readonly<Record<string, unknown>> = {
     snapshot: lenient(monitorSchemas.snapshotMessage),
