@@ -1,42 +1,27 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent, onErrorCaptured, ref, useTemplateRef, watch } from 'vue';
-import { groupByIncident } from '@starling/monitor/api';
 import { useEventListener, useTitle } from '@vueuse/core';
-import Notice from './components/Notice.vue';
-import Overview from './monitor/components/Overview.vue';
 import StateNotice from './components/StateNotice.vue';
 import Timeline from './components/Timeline.vue';
 import TopBar from './components/TopBar.vue';
 import { formatCount } from './domain/format.ts';
 import { nameOf } from './domain/network-view.ts';
+import { useShownPage } from './pages.ts';
+import { usePlugIn } from './plug-in.ts';
 import { provideNetwork } from './stores/network.ts';
 import { usePage } from './stores/page.ts';
 
 const HelpDialog = defineAsyncComponent(() => import('./components/HelpDialog.vue'));
-const ServicePage = defineAsyncComponent(() => import('./monitor/components/service/ServicePage.vue'));
-const MachinePage = defineAsyncComponent(() => import('./components/machine/MachinePage.vue'));
-const IncidentList = defineAsyncComponent(() => import('./monitor/components/incident/IncidentList.vue'));
-const IncidentPage = defineAsyncComponent(() => import('./monitor/components/incident/IncidentPage.vue'));
-const MetricsPage = defineAsyncComponent(() => import('./components/metrics/MetricsPage.vue'));
-const NetworkPage = defineAsyncComponent(() => import('./components/gossip/NetworkPage.vue'));
-const SettingsPage = defineAsyncComponent(() => import('./monitor/components/settings/SettingsPage.vue'));
 
 const page = usePage();
 const network = provideNetwork();
-const overview = useTemplateRef('overview');
+/** Only the overview exposes these functions. */
+const overview = useTemplateRef<{ focusList?: () => void; openFirstMatch?: () => void }>('shown');
 const topBar = useTemplateRef('topBar');
 const hasFailed = ref(false);
 /** The help stays mounted after its first use, because only a dialog that closes gives the focus back. */
 const hasOpenedHelp = computed<boolean>((previous) => previous === true || page.helpOpen);
 let isUsingKeys = false;
-
-const isOnSubpage = computed(() => (page.name ?? page.node ?? page.incident ?? page.service) !== null);
-
-const lacksMonitor = computed(
-  () =>
-    network.isTelemetryOnly.value &&
-    ((page.incident ?? page.service) !== null || page.name === 'metrics' || page.name === 'settings'),
-);
 
 /** People write the name of a node into the address, and the web UI writes its id. */
 const nodeId = computed(() => {
@@ -44,6 +29,9 @@ const nodeId = computed(() => {
   if (page.node === null || nodes === undefined || nodes.has(page.node)) return page.node;
   return [...nodes.values()].find(({ node }) => node.name === page.node)?.node.id ?? page.node;
 });
+
+const plugInPage = usePlugIn().useShownPage?.(network, nodeId);
+const basePage = useShownPage(network, nodeId);
 
 /** Whether this element uses the keys itself. */
 function isTyping(target: EventTarget | null) {
@@ -57,7 +45,7 @@ function isTyping(target: EventTarget | null) {
 
 function closeOne() {
   if (page.helpOpen) page.helpOpen = false;
-  else if (isOnSubpage.value) page.node = null;
+  else if (page.isOnSubpage) page.node = null;
   else page.pastMs = null;
 }
 
@@ -73,7 +61,7 @@ useEventListener(window, 'keydown', (event: KeyboardEvent) => {
     '?': () => (page.helpOpen = !page.helpOpen),
     Escape: closeOne,
     p: () => (page.isPaused = !page.isPaused),
-    ArrowDown: () => event.target === document.body && overview.value?.focusList(),
+    ArrowDown: () => event.target === document.body && overview.value?.focusList?.(),
   };
   const act = keys[event.key];
   if (act === undefined) return;
@@ -88,7 +76,7 @@ useTitle(
     const machine = view === null || nodeId.value === null ? '' : `${nameOf(view, nodeId.value)} – `;
     const cluster = machine + (view?.cluster ?? 'Starling');
     if (network.newest.value === null || network.status.value.detail !== null) return `? – ${cluster}`;
-    const needyNow = groupByIncident(network.presentFindings.value).filter(({ isQuiet }) => !isQuiet).length;
+    const { value: needyNow } = network.alarmCount;
     return needyNow === 0
       ? cluster
       : `${formatCount(needyNow)} need${needyNow === 1 ? 's' : ''} attention – ${cluster}`;
@@ -98,7 +86,7 @@ useTitle(
 // The page of a machine takes the focus. A keyboard user continues in the list afterwards.
 watch(
   () => page.node,
-  (node) => node === null && isUsingKeys && overview.value?.focusList(),
+  (node) => node === null && isUsingKeys && overview.value?.focusList?.(),
   { flush: 'post' },
 );
 
@@ -111,31 +99,15 @@ onErrorCaptured(() => {
   <div class="page" :class="{ bare: network.newest.value === null }">
     <TopBar
       ref="topBar"
-      :has-timeline="!isOnSubpage"
-      @leave="overview?.focusList()"
-      @open="overview?.openFirstMatch()"
+      :has-timeline="!page.isOnSubpage"
+      @leave="overview?.focusList?.()"
+      @open="overview?.openFirstMatch?.()"
     />
     <main class="main">
       <StateNotice :has-failed="hasFailed" />
-      <Notice v-if="lacksMonitor" title="This page needs a full node">
-        Only the monitor keeps incidents, services, stored metrics and the policy.
-      </Notice>
-      <template v-else-if="network.newest.value !== null && page.incident !== null">
-        <IncidentList v-if="page.incident === 'all'" />
-        <IncidentPage v-else :id="page.incident" :key="page.incident" />
-      </template>
-      <MachinePage v-else-if="network.view.value !== null && nodeId !== null" :key="nodeId" :node-id="nodeId" />
-      <ServicePage
-        v-else-if="network.view.value !== null && page.service !== null"
-        :key="page.service"
-        :name="page.service"
-      />
-      <MetricsPage v-else-if="network.newest.value !== null && page.name === 'metrics'" />
-      <NetworkPage v-else-if="network.view.value !== null && page.name === 'network'" />
-      <SettingsPage v-else-if="network.view.value !== null && page.name === 'settings'" />
-      <Overview v-else-if="network.view.value !== null" ref="overview" />
+      <component :is="plugInPage ?? basePage" ref="shown" />
     </main>
-    <Timeline v-if="network.newest.value !== null && !isOnSubpage" class="timeline" />
+    <Timeline v-if="network.newest.value !== null && !page.isOnSubpage" class="timeline" />
     <HelpDialog v-if="hasOpenedHelp" />
   </div>
 </template>

@@ -59,3 +59,19 @@ export function describePlace({ type, name }: Place): string {
   if (type === 'zone') return describeZone(name);
   return new RegExp(`^${type}\\b`, 'i').test(name) ? name : `${type} ${name}`;
 }
+
+/**
+ * Returns the name of each member's place, by node id. A place is a Kubernetes cluster, or else a zone. If all members
+ * are in one cluster, their zones are the places. The name is empty for a member without a cluster and a zone.
+ */
+export function placeNamesOf(
+  members: readonly { readonly id: string; readonly labels: Labels }[],
+): Map<string, string> {
+  const isOneCluster = new Set(members.map(({ labels }) => kubernetesClusterOf(labels))).size === 1;
+  return new Map(
+    members.map(({ id, labels }) => {
+      const cluster = kubernetesClusterOf(labels);
+      return [id, (isOneCluster ? (zoneOf(labels) ?? cluster) : (cluster ?? zoneOf(labels))) ?? ''];
+    }),
+  );
+}

@@ -1,4 +1,4 @@
-/** The pages of the web UI as doors. App.vue is the router: its `main` element has one component for each page. */
+/** The pages of the web UI as doors. The two files pages.ts choose the component of each page. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,8 +22,10 @@ const queries = {
 
 /** Returns the pages for which the benchmark has no query. */
 export function untimedPages() {
-  const [main] = /<main.*<\/main>/s.exec(readFileSync(join(root, 'ui/src/App.vue'), 'utf8'));
-  return main.match(/(?<=<)[A-Z]\w+/g).filter((name) => !name.endsWith('Notice') && !(name in queries));
+  const code = ['ui/src/pages.ts', 'ui/src/monitor/pages.ts']
+    .map((file) => readFileSync(join(root, file), 'utf8'))
+    .join('');
+  return code.match(/(?<=\bh\()[A-Z]\w+/g).filter((name) => name !== 'Notice' && !(name in queries));
 }
 
 /** Starts a browser. Each door opens its page in a new tab with an empty cache. */

@@ -2,7 +2,7 @@
 import { paths, type StreamMessage } from '@starling/contract';
 import type { StreamState } from '../domain/connection-status.ts';
 import { streamKeyField, streamSecretField, urlOf } from './rest.ts';
-import { readMessage } from './stream-message.ts';
+import { createMessageReader, type MessageReader } from './stream-message.ts';
 
 export interface StreamListener {
   /**
@@ -29,7 +29,12 @@ const idleTimeoutMs = 30_000;
 const maxTimeoutFactor = 16;
 
 /** @param pageUrl such as `http://127.0.0.1:8080/` */
-export function openStream(pageUrl: string, from: string | null, listener: StreamListener): Stream {
+export function openStream(
+  pageUrl: string,
+  from: string | null,
+  listener: StreamListener,
+  readMessage: MessageReader = createMessageReader(),
+): Stream {
   let socket: WebSocket | null = null;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let resume: string | null = null;

@@ -1,16 +1,17 @@
 <script setup lang="ts">
-/** Is the network whole? The answer in one sentence, with its age. While cards show incidents, only screen readers get the sentence. */
-import { groupByIncident, headlineOf } from '@starling/monitor/api';
+/** Is the network whole? The answer in one sentence, with its age. During alarms, only screen readers get the sentence. */
 import { computed } from 'vue';
-import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
+import { presenceSentenceOf } from '@starling/contract';
+import { formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
 import { newestAgeSeconds } from '../domain/network-view.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
 import { sampledOn } from '../stores/steady.ts';
 import Hint from './Hint.vue';
 
-/** `workloadCount`: the number of workloads in the chosen namespace; null while that number is unknown. */
-const props = defineProps<{ workloadCount: number | null }>();
+/** A plug-in's `verdict` replaces the sentence about who reports. With `hasAlarms`, the plug-in shows what is wrong. */
+const props = defineProps<{ verdict?: string; hasAlarms?: boolean }>();
+const slots = defineSlots<{ default?: () => unknown }>();
 const network = useNetwork();
 const page = usePage();
 const { isTelemetryOnly } = network;
@@ -21,26 +22,9 @@ const sentence = computed(() => {
   if (network.isLoading.value && page.pastMs !== null) return `Loading ${formatTimeOfDay(page.pastMs)} ...`;
   if (network.outdatedFor.value !== null) return `The state is unknown since ${formatTimeOfDay(view.readAtMs)}.`;
   const nodes = [...view.nodes.values()].map(({ node }) => node);
-  if (page.namespace !== null && isWell.value && !isTelemetryOnly.value)
-    return props.workloadCount === 0
-      ? `No workload is watched in the namespace ${page.namespace}.`
-      : `No outage is known in the namespace ${page.namespace}.`;
-  const isAlone = nodes.length === 1 && nodes[0]?.state === 'alive';
-  if (isAlone && network.chosenFindings.value.length === 0 && !isTelemetryOnly.value)
-    return `No fault is known on ${network.fromName.value}.`;
-  return headlineOf(nodes, network.chosenFindings.value, (iso) => formatSince(Date.parse(iso), network.shownMs.value));
+  return props.verdict ?? presenceSentenceOf(nodes, (iso) => formatSince(Date.parse(iso), network.shownMs.value));
 });
-const isWell = computed(() => groupByIncident(network.chosenFindings.value).every(({ isQuiet }) => isQuiet));
-/** A fault outside the chosen namespace may still concern its team, so the view counts such incidents. */
-const elsewhere = computed(() => {
-  const others = groupByIncident(network.findings.value).filter(
-    ({ cause, isQuiet }) => !isQuiet && !network.chosenFindings.value.includes(cause),
-  );
-  return others.length === 0
-    ? ''
-    : ` (${formatCount(others.length)} more ${others.length === 1 ? 'incident' : 'incidents'})`;
-});
-const isShown = computed(() => isWell.value || network.isLoading.value || network.outdatedFor.value !== null);
+const isShown = computed(() => !props.hasAlarms || network.isLoading.value || network.outdatedFor.value !== null);
 const age = sampledOn([network.nowMs, () => page.pastMs], () => {
   const { value: view } = network.view;
   const seconds = view === null ? null : newestAgeSeconds(view, network.shownMs.value);
@@ -53,7 +37,7 @@ const age = sampledOn([network.nowMs, () => page.pastMs], () => {
     class="headline"
     :class="{
       'panel padded': isShown,
-      bare: !isShown && page.namespace === null,
+      bare: !isShown && slots.default === undefined,
       outdated: isTelemetryOnly || network.isLoading.value || network.status.value.detail !== null,
     }"
   >
@@ -61,13 +45,7 @@ const age = sampledOn([network.nowMs, () => page.pastMs], () => {
       <h1 data-testid="headline">{{ sentence }}</h1>
     </div>
     <span v-if="isShown" class="secondary small">{{ age }}</span>
-    <a
-      v-if="page.namespace !== null"
-      class="small"
-      :href="page.addressOfNamespace(null)"
-      @click.exact.prevent="page.showNamespace(null)"
-      >Show all namespaces{{ elsewhere }}</a
-    >
+    <slot />
     <Hint />
   </div>
 </template>

@@ -1,11 +1,13 @@
 <script setup lang="ts">
 import { useTemplateRef, watchPostEffect } from 'vue';
 import { nodeStates, stateDescriptions, stateWords } from '../domain/node-state.ts';
+import { usePlugIn } from '../plug-in.ts';
 import { usePage } from '../stores/page.ts';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';
 
 const page = usePage();
+const { arrowText } = usePlugIn();
 const dialog = useTemplateRef('dialog');
 watchPostEffect(() => (page.helpOpen ? dialog.value?.showModal() : dialog.value?.close()));
 
@@ -25,7 +27,7 @@ const severities = {
   warning: 'a fault that can wait',
 } as const;
 const lines = [
-  { name: 'arrow', path: 'M0 4h23m-5-3l5 3-5 3', text: 'from a client to what it needs' },
+  ...(arrowText === undefined ? [] : [{ name: 'arrow', path: 'M0 4h23m-5-3l5 3-5 3', text: arrowText }]),
   { name: 'line', path: 'M0 4h24', text: 'connection between two machines' },
   { name: 'delivery', path: 'M0 4h23m-5-3l5 3-5 3', text: 'the measured way of one signed record' },
 ];

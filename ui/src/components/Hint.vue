@@ -12,7 +12,7 @@ const hasLearned = computed(() => {
   return shown !== undefined && stateSeconds(shown, network.nowMs.value) >= learningSeconds;
 });
 const parts = computed(() => {
-  const isQuiet = network.presentFindings.value.length === 0 && network.status.value.detail === null;
+  const isQuiet = !network.hasProblems.value && network.status.value.detail === null;
   const line = network.warning.value ?? (isQuiet && hasLearned.value ? network.hint.value : null);
   return line === null ? [] : printable(line).split('`');
 });

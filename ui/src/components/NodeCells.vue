@@ -28,7 +28,7 @@ function nameIn(node: ShownNode) {
 /** What a cell shows beside its colour, so that nothing depends on colours alone. */
 function markOf(node: ShownNode) {
   if (node.state === 'failed') return '✕';
-  const [worst] = network.findingsByNode.value.get(node.id) ?? [];
+  const [worst] = network.problemsByNode.value.get(node.id) ?? [];
   return worst === undefined ? '' : worst.severity === 'critical' ? '■' : '▲';
 }
 </script>

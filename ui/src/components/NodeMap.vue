@@ -25,7 +25,7 @@ const headingHeight = 48;
 const groups = computed(() =>
   network.view.value === null
     ? []
-    : groupNodes(network.view.value, network.groupBy.value, new Set(network.findingsByNode.value.keys())),
+    : groupNodes(network.view.value, network.groupBy.value, new Set(network.problemsByNode.value.keys())),
 );
 
 /** The largest size at which all groups fit, in pixels. */
@@ -56,7 +56,7 @@ const description = computed(() => {
   if (view === null || node === undefined) return null;
   const metric = network.metric.value;
   const { number, unit } = formatMetric(network.readings.value.get(node.id), metric?.unit ?? '', metric?.name ?? '');
-  const found = network.findingsByNode.value.get(node.id)?.map(({ text }) => text) ?? [];
+  const found = network.problemsByNode.value.get(node.id)?.map(({ text }) => text) ?? [];
   return {
     name: nameOf(view, node.id),
     text: [...found, metric === null ? '' : `${metric.title} ${number} ${unit}`].join(' · '),

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** A row of the table. */
-import type { Finding } from '@starling/monitor/api';
 import type { Trend } from '../domain/machine-summary.ts';
 import type { ShownNode } from '../domain/network-view.ts';
 import { isDown } from '../domain/node-state.ts';
+import type { Problem } from '../plug-in.ts';
 import NodeName from './NodeName.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';
@@ -17,8 +17,8 @@ export interface Gauge {
   readonly note: string;
   /** From 0 to 1; null if the value is no share and has no bar. */
   readonly share: number | null;
-  /** The severity of the finding that the value explains. */
-  readonly severity: Finding['severity'] | null;
+  /** The severity of the problem that the value explains. */
+  readonly severity: Problem['severity'] | null;
   /** The last hour of the value; null if the column has no trend. */
   readonly trend: Trend | null;
 }
@@ -31,18 +31,17 @@ defineProps<{
   /** The state in words. */
   state: string;
   /** The severity of the node's worst problem; null if the node has no problem. */
-  severity: Finding['severity'] | null;
+  severity: Problem['severity'] | null;
   /** The problem text, including the measured values. */
   details: string;
   gauges: readonly Gauge[];
   /** The age of the values of a node that does not report; otherwise null. */
   lastSeen: string | null;
-  /** The uptime and the ports; may be empty. */
+  /** The uptime and further facts; may be empty. */
   summary: string;
-  /** The ports with their programs, one in each line. */
-  ports: string;
-  /** Says that the machine is silenced; may be empty. */
-  silence: string;
+  summaryTitle: string;
+  /** A tag in front of the summary; may be empty. */
+  tag: string;
   tabStop: boolean;
 }>();
 const emit = defineEmits<{ select: [] }>();
@@ -67,11 +66,11 @@ const emit = defineEmits<{ select: [] }>();
         ><NodeName :name="name"
       /></a>
       <div v-if="lastSeen !== null" class="small secondary truncate">
-        <span v-if="silence !== ''" class="silence">{{ silence }}</span>
+        <span v-if="tag !== ''" class="silence">{{ tag }}</span>
         {{ node.state === 'left' ? 'shut down' : 'last seen' }} {{ lastSeen }} ago
       </div>
-      <div v-else-if="summary + silence !== ''" class="summary small secondary truncate" :title="ports">
-        <span v-if="silence !== ''" class="silence">{{ silence }}</span>
+      <div v-else-if="summary + tag !== ''" class="summary small secondary truncate" :title="summaryTitle">
+        <span v-if="tag !== ''" class="silence">{{ tag }}</span>
         {{ summary }}
       </div>
     </td>

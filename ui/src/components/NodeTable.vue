@@ -2,26 +2,25 @@
 /** All nodes as a table. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { formatMetric, isReplica, printable } from '@starling/contract';
-import { describeFinding } from '@starling/monitor/api';
 import { formatCount, formatSpan } from '../domain/format.ts';
-import { describeMachineSilence } from '../monitor/domain/machine-silences.ts';
-import { describePorts, summaryOf } from '../domain/machine-summary.ts';
+import { summaryOf } from '../domain/machine-summary.ts';
 import { ageSeconds } from '../domain/network-view.ts';
 import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.ts';
-import { hasVital, isAboutVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.ts';
+import { hasVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.ts';
+import { type RowNotes, usePlugIn } from '../plug-in.ts';
 import { useAllValues } from '../stores/all-values.ts';
 import { useMachineSummaries } from '../stores/machine-summaries.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
-import { useSilences } from '../monitor/stores/silences.ts';
 import { sampledOn } from '../stores/steady.ts';
 import NodeRow, { type Gauge } from './NodeRow.vue';
 
 const network = useNetwork();
 const { memberTitle } = network;
 const all = useAllValues();
+const noNotes: RowNotes = { details: '', tag: '', facts: [], summaryTitle: '', severityOf: () => null };
+const notesOf = usePlugIn().useRowNotes?.() ?? ((): RowNotes => noNotes);
 const summaries = useMachineSummaries();
-const silences = useSilences();
 const page = usePage();
 const body = useTemplateRef<HTMLElement>('body');
 
@@ -39,7 +38,7 @@ const fineCount = ref(0);
 /** The columns that apply to at least one row. */
 const vitals = shallowRef<readonly VitalName[]>([]);
 const facts = computed(() => ({
-  findings: network.findingsByNode.value,
+  problems: network.problemsByNode.value,
   all: all.value,
 }));
 const isSmall = computed(() => (network.view.value?.nodes.size ?? 0) <= maxOverviewNodes);
@@ -66,7 +65,7 @@ watch(
 
 const vitalTitles: Readonly<Record<VitalName, string>> = { cpu: 'CPU', memory: 'Memory', disk: 'Disk' };
 
-function gaugesOf(row: Row): Gauge[] {
+function gaugesOf(row: Row, { severityOf }: RowNotes): Gauge[] {
   return vitals.value.map((column): Gauge => {
     if (!hasVital(row.known.node, column))
       return { column, number: '', unit: '', note: '', share: null, severity: null, trend: null };
@@ -78,7 +77,7 @@ function gaugesOf(row: Row): Gauge[] {
       column,
       note: column === 'disk' && row.vitals.mountpoint !== '/' ? printable(row.vitals.mountpoint) : '',
       share: Math.min(1, value ?? 0),
-      severity: row.findings.find((finding) => isAboutVital(finding, column))?.severity ?? null,
+      severity: severityOf(column),
       trend: summaries.trend(row.known.node.id, column),
       ...(column === 'memory' && isReplica(row.known.node) && ownMemoryOf(row)),
     };
@@ -102,11 +101,8 @@ const newestRows = computed(() => {
     node: row.known.node,
     name: row.name,
     address: page.addressOf(row.known.node.id),
-    severity: row.findings[0]?.severity ?? null,
-    details: row.findings.map((finding) => printable(describeFinding(finding))).join('\n'),
-    ...summaryFieldsOf(row),
-    silence: describeMachineSilence(silences.value, row.known.node),
-    gauges: gaugesOf(row),
+    severity: row.problems[0]?.severity ?? null,
+    ...notedFieldsOf(row),
     state: network.stateTextOf(row.known.node),
     lastSeen:
       row.known.node.state !== 'alive' || network.outdatedFor.value !== null
@@ -115,10 +111,14 @@ const newestRows = computed(() => {
   }));
 });
 
-function summaryFieldsOf({ known: { node } }: Row): { summary: string; ports: string } {
-  const expectations = summaries.expectations.value.get(node.id) ?? [];
+function notedFieldsOf(
+  row: Row,
+): Pick<RowNotes, 'details' | 'tag' | 'summaryTitle'> & { summary: string; gauges: Gauge[] } {
+  const { node } = row.known;
+  const notes = notesOf(node);
+  const { details, tag, summaryTitle } = notes;
   const uptime = node.state === 'alive' ? all.value.get(node.id)?.readings.get('system.uptime') : null;
-  return { summary: summaryOf(uptime ?? null, expectations), ports: describePorts(expectations) };
+  return { details, tag, summaryTitle, summary: summaryOf(uptime ?? null, notes.facts), gauges: gaugesOf(row, notes) };
 }
 
 const columns = computed((): readonly { column: SortColumn; text: string; kind: string }[] => [

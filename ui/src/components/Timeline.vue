@@ -49,15 +49,15 @@ function timeText({ isRoutine, fromMs }: TimelineEntry): string {
 /** Says that a problem has ended, since its text does not show that. Only a good value counts as resolved. */
 function endText({ isProblem, fromMs, untilMs, items }: TimelineEntry): string {
   if (!isProblem || untilMs === null) return '';
-  if (items.some(({ incident }) => incident?.outcome === 'unknown')) return 'end not seen';
-  const verb = items.every(({ incident }) => incident?.outcome === 'resolved') ? 'resolved' : 'ended';
+  if (items.some(({ problem }) => problem?.outcome === 'unknown')) return 'end not seen';
+  const verb = items.every(({ problem }) => problem?.outcome === 'resolved') ? 'resolved' : 'ended';
   return `${verb} after ${formatSpan((untilMs - fromMs) / 1_000)}`;
 }
 
-const hasPage = ({ node, incident }: EntryItem): boolean => node !== null || incident !== null;
+const hasPage = ({ node, problem }: EntryItem): boolean => node !== null || problem !== null;
 
-function show({ node, incident }: EntryItem): void {
-  if (incident !== null && incident.finding.since !== null) page.showIncident(incident.id);
+function show({ node, problem }: EntryItem): void {
+  if (problem?.page) page.showPage(null, problem.page);
   else if (node !== null) page.node = node;
 }
 

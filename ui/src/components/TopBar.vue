@@ -2,10 +2,10 @@
 /** The pages, the search, whose view of the network is shown, and whether that view is current. */
 import { computed, useTemplateRef } from 'vue';
 import { formatSpan } from '../domain/format.ts';
+import { type Link, usePlugIn } from '../plug-in.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage, type Theme } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
-import IncidentLink from '../monitor/components/incident/IncidentLink.vue';
 import NodeName from './NodeName.vue';
 import PageLink from './PageLink.vue';
 import SignIn from './SignIn.vue';
@@ -18,8 +18,22 @@ const network = useNetwork();
 const page = usePage();
 const searchField = useTemplateRef('searchField');
 
-const current = computed(() => page.name ?? (page.incident === null ? 'overview' : 'incidents'));
-const currentIf = (name: string): 'page' | undefined => (current.value === name ? 'page' : undefined);
+const baseSearch = {
+  label: 'Search machines and metrics',
+  title:
+    'Finds metrics, and machines by name, id, state, version or label. Put a minus sign in front of a word to exclude machines.',
+};
+const { navigationWith, shortcuts = [], search = baseSearch } = usePlugIn();
+const links = computed(() => {
+  const baseLinks: Link[] = [{ text: 'Metrics', name: 'metrics' }];
+  if (!network.isOneHost.value) baseLinks.push({ text: 'Network', name: 'network' });
+  return navigationWith?.(baseLinks) ?? baseLinks;
+});
+const currentLink = computed(() =>
+  links.value.find(({ name, fields = {} }) =>
+    page.name === null ? Object.keys(fields).some((field) => page.fields[field]) : name === page.name,
+  ),
+);
 
 function clearOrLeave(): void {
   if (page.search === '') searchField.value?.blur();
@@ -75,14 +89,18 @@ const theme = computed(() => themes[page.theme]);
       <nav aria-label="Pages">
         <a
           :href="page.addressOfOverview()"
-          :aria-current="currentIf('overview')"
+          :aria-current="page.name === null && currentLink === undefined ? 'page' : undefined"
           @click.exact.prevent="page.showOverview()"
           >Overview</a
         >
-        <IncidentLink incident="all" :aria-current="currentIf('incidents')">Incidents</IncidentLink>
-        <PageLink name="metrics" :aria-current="currentIf('metrics')">Metrics</PageLink>
-        <PageLink v-if="!network.isOneHost.value" name="network" :aria-current="currentIf('network')">Network</PageLink>
-        <PageLink name="settings" :aria-current="currentIf('settings')">Settings</PageLink>
+        <PageLink
+          v-for="link in links"
+          :key="link.text"
+          :name="link.name"
+          :fields="link.fields"
+          :aria-current="link === currentLink ? 'page' : undefined"
+          >{{ link.text }}</PageLink
+        >
       </nav>
       <input
         ref="searchField"
@@ -90,8 +108,8 @@ const theme = computed(() => themes[page.theme]);
         class="field search"
         type="search"
         placeholder="Search"
-        aria-label="Search machines, services, metrics and incidents"
-        title="Finds services, metrics and incidents, and machines by name, id, state, version, label or problem. Put a minus sign in front of a word to exclude machines."
+        :aria-label="search.label"
+        :title="search.title"
         maxlength="200"
         spellcheck="false"
         autocomplete="off"
@@ -100,8 +118,14 @@ const theme = computed(() => themes[page.theme]);
         @keydown.down.prevent="emit('leave')"
         @keydown.enter.prevent="page.search !== '' && emit('open')"
       />
-      <PageLink class="button shortcut" name="settings" action="add-machine">+ Machine</PageLink>
-      <PageLink class="button shortcut" name="settings" action="add-check">+ Check</PageLink>
+      <PageLink
+        v-for="{ text, name, fields } in shortcuts"
+        :key="text"
+        class="button shortcut"
+        :name="name"
+        :fields="fields"
+        >{{ text }}</PageLink
+      >
     </template>
     <div class="from">
       <ChoiceMenu

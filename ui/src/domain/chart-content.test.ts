@@ -1,18 +1,17 @@
 import { expect, it } from 'vitest';
-import { findingOf } from '../../../test/support/findings.ts';
-import { axisEndMs, type ChartFacts, contentOf, legendOf } from './chart-content.ts';
+import { type ChartFacts, contentOf, legendOf } from './chart-content.ts';
 import type { Chart } from './machine-charts.ts';
-import { idOf } from './sample-network.fixture.ts';
 
 const fromMs = 1_800_000_000_000;
 const chart: Chart = {
   ...{ key: '', title: 'Memory', name: 'system.memory.utilization', unit: '1', minTop: 0, isShare: true },
-  ...{ lines: [{ metric: 'm', label: 'used' }], causes: ['memory-used'] },
+  ...{ lines: [{ metric: 'm', label: 'used' }] },
 };
 const factsOf = (values: (number | null)[], more: Partial<ChartFacts> = {}): ChartFacts => ({
   period: { fromMs, toMs: fromMs + 30_000 },
   series: new Map([['m', { fromMs, stepMs: 10_000, values }]]),
-  ...{ median: undefined, findings: [], incidents: [], ...more },
+  median: undefined,
+  ...more,
 });
 
 it('keeps a gap, ends shares at 100 %, and puts a coarser median on the same times', () => {
@@ -21,35 +20,6 @@ it('keeps a gap, ends shares at 100 %, and puts a coarser median on the same tim
     [0.5, null, 1],
     [0.1, 0.1, 0.2],
   ]);
-});
-
-it('has the limits and incidents of its own metric, and every absence', () => {
-  const findings = ['m', 'other'].map((metric, i) =>
-    findingOf(idOf(1), metric, { evidence: { metric, threshold: i + 1 } }),
-  );
-  const incidents = [...findings, findingOf(idOf(1), 'memory-used'), findingOf(idOf(1), 'missing')].map((finding) => ({
-    id: finding.id,
-    outcome: 'open' as const,
-    finding,
-    fromMs,
-    untilMs: null,
-  }));
-  const { thresholds, bands } = contentOf(chart, factsOf([0.5], { findings, incidents }));
-  expect([thresholds, bands.map(({ label }) => label)]).toEqual([[1], ['', '', 'missing']]);
-});
-
-it('continues a share to 100 % at the forecast time, on at most half of the axis, and only for the present', () => {
-  const withForecast = { ...chart, lines: [{ metric: 'm', label: 'used', timeLeftMetric: 'left' }] };
-  const contentAfter = (value: number, isLive = true): ReturnType<typeof contentOf> => {
-    const findings = [findingOf(idOf(1), 'running-out', { evidence: { metric: 'left', value, threshold: 86_400 } })];
-    return contentOf(withForecast, factsOf([0.7, 0.8, null], { findings, isLive }));
-  };
-  expect(contentAfter(10)).toMatchObject({
-    thresholds: [],
-    forecasts: [{ fromMs: fromMs + 15_000, fromValue: 0.8, fullAtMs: fromMs + 40_000 }],
-  });
-  const axisEnds = [contentAfter(10), contentAfter(600), contentAfter(10, false)].map(axisEndMs);
-  expect(axisEnds).toEqual([fromMs + 41_000, fromMs + 60_000, fromMs + 30_000]);
 });
 
 it('draws CPU time as a share of all CPUs if their number is known', () => {

@@ -1,9 +1,6 @@
-/** What one chart of a machine draws: its lines, the median of the others, the limits of rules, and incidents as bands. */
-import { isTimestamp, unixSecondsOf } from '@starling/contract';
-import type { Finding } from '@starling/monitor/api';
-import { isAbsence } from '@starling/monitor/core/findings/finding-kinds';
-import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
-import { type Chart, explains, metricOf } from './machine-charts.ts';
+/** What one chart of a machine draws: its lines, the median of the others, and the marks of a plug-in. */
+import { isTimestamp, type MetricInfo, unixSecondsOf } from '@starling/contract';
+import { type Chart, chartsOf } from './machine-charts.ts';
 import { type Series, timesOf, stepValueAt } from './series.ts';
 import type { Period } from './view-history.ts';
 
@@ -61,12 +58,33 @@ export interface ChartFacts {
   /** By metric id. */
   readonly series: ReadonlyMap<string, Series>;
   readonly median: Series | undefined;
-  readonly findings: readonly Finding[];
-  readonly incidents: readonly DatedIncident[];
-  readonly changes?: readonly PlotTick[];
-  /** True if the period ends now. Only then can a chart have a forecast. */
-  readonly isLive?: boolean;
+  /** Adds thresholds, bands, ticks and forecasts. */
+  readonly mark?: (content: PlotContent) => PlotContent;
 }
+
+/** What a plug-in adds to the charts of a member. */
+export interface ChartMarks {
+  /** The charts are drawn again when this text changes. */
+  readonly form: string;
+  /** Times that the first range of the charts should include. */
+  readonly timesMs: readonly number[];
+  /** The changes of the member, oldest first; null while they are unknown. */
+  readonly ticks: readonly PlotTick[] | null;
+  readonly chartsOf: (definitions: ReadonlyMap<string, MetricInfo>, isReplica: boolean) => Chart[];
+  /** Returns the metric that a chart compares with the median of the other members. */
+  readonly comparedLineOf: (chart: Chart) => string | undefined;
+  /** `isLive` is true if the period of the chart ends now. */
+  readonly mark: (content: PlotContent, isLive: boolean) => PlotContent;
+}
+
+export const noMarks: ChartMarks = {
+  form: '',
+  timesMs: [],
+  ticks: null,
+  chartsOf,
+  comparedLineOf: () => undefined,
+  mark: (content) => content,
+};
 
 export function contentOf(planned: Chart, facts: ChartFacts): PlotContent {
   const { chart, divisor } = asShareOfCpus(planned, facts);
@@ -91,18 +109,18 @@ export function contentOf(planned: Chart, facts: ChartFacts): PlotContent {
   const median = valuesOf(facts.median);
   if (median.some((value) => value !== null))
     lines.push({ label: 'median of others', colour: '--text-muted', isComparison: true, values: median });
-  const thresholds = facts.findings.flatMap((finding) => {
-    const { threshold } = finding.evidence;
-    return typeof threshold === 'number' && chart.lines.some(({ metric }) => metric === metricOf(finding))
-      ? threshold
-      : [];
-  });
-  return {
+  const content: PlotContent = {
     chart: isTime ? { ...chart, title: `${chart.title}: age`, name: '', unit: 's' } : chart,
-    ...{ period: facts.period, timesMs, lines, thresholds, bands: bandsOf(chart, facts), isAge: isTime },
-    forecasts: facts.isLive === true ? forecastsOf(chart, facts, timesMs, lines) : [],
-    ticks: (facts.changes ?? []).filter(({ atMs }) => atMs >= facts.period.fromMs && atMs <= facts.period.toMs),
+    period: facts.period,
+    timesMs,
+    lines,
+    isAge: isTime,
+    thresholds: [],
+    bands: [],
+    ticks: [],
+    forecasts: [],
   };
+  return facts.mark?.(content) ?? content;
 }
 
 /** A time in the second half of its step does not lie in the future. Only a later time, such as an expiry, has a negative age. */
@@ -117,22 +135,6 @@ function asShareOfCpus(chart: Chart, { series }: ChartFacts): { readonly chart: 
   const cpus = series.get('system.cpu.logical.count')?.values.findLast((value) => value !== null) ?? 0;
   if (cpus > 0) return { chart: { ...chart, isShare: true }, divisor: cpus };
   return { chart: { ...chart, title: `${chart.title}, in % of one CPU` }, divisor: 1 };
-}
-
-function forecastsOf(
-  chart: Chart,
-  { findings, period }: ChartFacts,
-  timesMs: readonly number[],
-  lines: readonly PlotLine[],
-): PlotForecast[] {
-  return chart.lines.flatMap(({ timeLeftMetric }, i) => {
-    const secondsLeft = findings.find((finding) => metricOf(finding) === timeLeftMetric)?.evidence['value'];
-    const { values = [], colour = '' } = lines[i] ?? {};
-    const last = values.findLastIndex((value) => value !== null);
-    if (typeof secondsLeft !== 'number' || last < 0) return [];
-    const fullAtMs = period.toMs + 1_000 * secondsLeft;
-    return { fromMs: timesMs[last] ?? period.toMs, fromValue: values[last] ?? 0, fullAtMs, colour };
-  });
 }
 
 /** Returns the end of the time axis. A forecast extends the axis, but the measured values keep half of the width. */
@@ -175,20 +177,6 @@ export function isEmptyFileSystem({ chart, lines, bands, thresholds }: PlotConte
   const hasProblem = thresholds.length > 0 || bands.some(({ label }) => label === '');
   const isFileSystem = chart.name === 'system.filesystem.utilization';
   return isFileSystem && !hasProblem && values.length > 0 && values.every((value) => value < emptyShare);
-}
-
-function bandsOf(chart: Chart, { period, incidents }: ChartFacts): PlotBand[] {
-  return incidents.flatMap((incident) => {
-    const { finding, fromMs, untilMs } = incident;
-    const { cause, severity } = finding;
-    const toMs = untilMs ?? period.toMs;
-    if (toMs < period.fromMs || fromMs > period.toMs) return [];
-    // An absence explains a gap in every chart. A node in a crash loop has values between its crashes.
-    if (isAbsence(finding) && cause !== 'crash-loop')
-      return { fromMs, toMs, colour: '--text-muted', label: cause.replace('-', ' ') };
-    if (!explains(chart, finding)) return [];
-    return { fromMs, toMs, colour: severity === 'critical' ? '--failed' : '--suspect', label: '' };
-  });
 }
 
 /** Infinity if the machine has no value. */

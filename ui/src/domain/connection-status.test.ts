@@ -40,7 +40,7 @@ describe('connectionStatus', () => {
     });
     const later = { ...cutOff, lastUpdateMs: atMs + 100_000_000, nowMs: atMs + 100_000_000 };
     expect(connectionStatus(later).detail).toContain('since 2026-12-18 14:22:');
-    const expired = { ...cutOff, findings: [{ cause: 'certificate-expired' }] };
+    const expired = { ...cutOff, isCertificateExpired: true };
     expect(connectionStatus(expired).detail).toContain('has been alone since 14:22, because a certificate has expired');
   });
 

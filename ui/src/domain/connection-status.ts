@@ -25,8 +25,8 @@ export interface ConnectionFacts {
   readonly nowMs: number;
   /** Since when that node has had no connection to any other machine, page clock; null while it has one, or is the only node. */
   readonly cutOffSinceMs: number | null;
-  /** The findings of that node, which tell a broken line from an expired certificate. */
-  readonly findings?: readonly { readonly cause: string }[] | null | undefined;
+  /** True if that node is alone because of an expired certificate, and not because of a broken line. */
+  readonly isCertificateExpired?: boolean;
 }
 
 export interface ConnectionStatus {
@@ -83,8 +83,7 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   if (isStale) return { ...problem('stale', describeSilence(facts)), isGatewaySilent: !facts.hasGatewayAnswered };
   if (facts.cutOffSinceMs === null) return { state: 'live', detail: null };
   const since = formatSince(facts.cutOffSinceMs, nowMs);
-  const has = (end: string): boolean | undefined => facts.findings?.some(({ cause }) => cause.endsWith(end));
-  const isExpired = has('certificate-expired') === true && has('cut-off') !== true;
+  const isExpired = facts.isCertificateExpired === true;
   return {
     state: 'cut-off',
     detail: `${from} has been ${isExpired ? 'alone' : 'cut off'} since ${since}${isExpired ? ', because a certificate has expired' : ''}: it has no connection to any other machine, so it shows their last known state.`,

@@ -1,33 +1,13 @@
-import type { MetricInfo } from '@starling/contract';
-import type { Finding } from '@starling/monitor/api';
 import { describe, expect, it } from 'vitest';
-import { findingOf } from '../../../test/support/findings.ts';
 import { isEmptyFileSystem, legendOf, type PlotContent } from './chart-content.ts';
 import { formatQuantity } from './format.ts';
-import { type Chart, chartsOf, explains } from './machine-charts.ts';
+import { type Chart, chartsOf } from './machine-charts.ts';
 import { capacityOf, factsOf } from './machine-facts.ts';
-import { idOf, metricOf, nodeOf } from './sample-network.fixture.ts';
+import { diskId, metrics } from './sample-metrics.fixture.ts';
+import { metricOf, nodeOf } from './sample-network.fixture.ts';
 import { hasVital, vitalNames, vitalsOf } from './vitals.ts';
 
-const diskId = (path: string) => `system.filesystem.utilization{system.filesystem.mountpoint="${path}"}`;
-const at = (path: string) => ({ attributes: { 'system.filesystem.mountpoint': path } });
-const metrics = new Map<string, MetricInfo>([
-  ['system.cpu.utilization', metricOf('system.cpu.utilization')],
-  [diskId('/'), metricOf('system.filesystem.utilization', at('/'))],
-  [diskId('/srv'), metricOf('system.filesystem.utilization', at('/srv'))],
-  ['system.filesystem.usage{srv}', metricOf('system.filesystem.usage', { unit: 'By', ...at('/srv') })],
-  ['starling.raid.degraded', metricOf('starling.raid.degraded', { unit: '' })],
-  [
-    'starling.system.info{}',
-    metricOf('starling.system.info', { attributes: { 'os.name': 'Debian 12', kernel: '6.1' } }),
-  ],
-  ...[1, 2, 3, 4, 5, 6].map(
-    (i) => [`jobs{${i}}`, metricOf('jobs', { type: 'counter', attributes: { queue: `q${i}` } })] as const,
-  ),
-]);
-const drawn = (findings: Finding[] = []) => chartsOf(metrics, findings).filter(({ lines }) => lines.length > 0);
-const about = (cause: string, metric: string) => findingOf(idOf(1), cause, { evidence: { metric } });
-
+const drawn = () => chartsOf(metrics).filter(({ lines }) => lines.length > 0);
 it('has a chart for each file system, and for every series of an own metric', () => {
   expect(drawn().map(({ title, isShare, lines }) => [title, isShare, lines.length])).toEqual([
     ['Jobs', false, 5],
@@ -40,35 +20,11 @@ it('has a chart for each file system, and for every series of an own metric', ()
 
 it('puts more than three charts of own metrics after the charts of the machine', () => {
   const titlesWith = (...names: string[]) =>
-    chartsOf(new Map([...metrics, ...names.map((name) => [name, metricOf(name)] as const)]), [])
+    chartsOf(new Map([...metrics, ...names.map((name) => [name, metricOf(name)] as const)]))
       .filter(({ lines }) => lines.length > 0)
       .map(({ title }) => title);
   expect(titlesWith('queue')).toEqual(['Jobs', 'Jobs', 'Queue', 'CPU', 'Disk /', 'Disk /srv']);
   expect(titlesWith('queue', 'users')).toEqual(['CPU', 'Disk /', 'Disk /srv', 'Jobs', 'Jobs', 'Queue', 'Users']);
-});
-
-it('puts the charts that explain findings first, also for a metric that has none otherwise', () => {
-  const findings = [about('raid-degraded', 'starling.raid.degraded'), about('filesystem-full', diskId('/srv'))];
-  expect(
-    drawn(findings)
-      .slice(0, 3)
-      .map(({ title }) => title),
-  ).toEqual(['Raid degraded', 'Disk /srv', 'Jobs']);
-});
-
-it('explains a forecast with the chart of the resource that runs out, and draws no chart of the time left', () => {
-  const timeLeft = 'starling.time_left{resource="space on /srv"}';
-  const withForecast = new Map([...metrics, [timeLeft, metricOf('starling.time_left')]]);
-  const titles = chartsOf(withForecast, [about('running-out', timeLeft)]).map(({ title }) => title);
-  expect([titles[0], titles.length]).toEqual(['Disk /srv', chartsOf(metrics, []).length]);
-});
-
-it('finds the chart of a problem that has ended by its id', () => {
-  expect(
-    drawn()
-      .filter((chart) => explains(chart, { id: 'filesystem-full:/', cause: 'filesystem-full', evidence: {} }))
-      .map(({ title }) => title),
-  ).toEqual(['Disk /']);
 });
 
 it('says what a machine is, and leaves out what it does not report', () => {
@@ -102,7 +58,7 @@ it('draws the modes of the CPU without idle time, swap beside memory, and the li
     entry('system.paging.utilization'),
     entry('starling.kernel.limit.utilization', { limit: 'conntrack' }),
   ]);
-  const charts = chartsOf(definitions, []).filter(({ lines }) => lines.length > 0);
+  const charts = chartsOf(definitions).filter(({ lines }) => lines.length > 0);
   expect(charts.map(({ title, lines }) => [title, ...lines.map(({ label }) => label)])).toEqual([
     ['Memory', 'used', 'swap'],
     ['CPU by mode', 'user', 'steal'],
@@ -147,5 +103,5 @@ it.each([
 });
 
 it('the page of a replica has no empty chart of a machine', () => {
-  expect(chartsOf(new Map([['jobs', metricOf('jobs')]]), [], true).map(({ title }) => title)).toEqual(['Jobs']);
+  expect(chartsOf(new Map([['jobs', metricOf('jobs')]]), true).map(({ title }) => title)).toEqual(['Jobs']);
 });

@@ -1,16 +1,13 @@
-/** Which charts the page of a machine has, and which findings each of them explains. */
+/** Which charts the page of a machine has. */
 import { directions, isOwnMetric, type MetricInfo, printable } from '@starling/contract';
-import type { Finding } from '@starling/monitor/api';
-import { timeLeftIdOf } from '@starling/monitor/host/forecasts/share-kinds';
 import { isRatio, metricTitle } from './format.ts';
-import { drawnMetric, shownMetric } from './metric-choice.ts';
+import { shownMetric } from './metric-choice.ts';
 
 export interface ChartLine {
   /** Id. */
   readonly metric: string;
   readonly label: string;
-  /** The id of the metric that tells how long this share will last; absent if the share gets no forecast. */
-  readonly timeLeftMetric?: string | undefined;
+  readonly definition?: MetricInfo;
 }
 
 export interface Chart {
@@ -27,8 +24,8 @@ export interface Chart {
   readonly isCpuTime?: boolean;
   /** Empty if the machine does not report the metric. */
   readonly lines: readonly ChartLine[];
-  /** The ids or causes of the findings that it explains. */
-  readonly causes: readonly string[];
+  /** What a built-in chart is about, such as `cpu` or `disk:/srv`. A plug-in finds the chart of a problem by its topic. */
+  readonly topic?: string | undefined;
   /** The collector that measures it, if it has one. */
   readonly collector?: string;
 }
@@ -37,7 +34,7 @@ interface ChartPlan {
   readonly title: string;
   /** The label of each line by the name of its metric; empty for the values of its attributes. */
   readonly lines: Readonly<Record<string, string>>;
-  readonly causes?: readonly string[];
+  readonly topic?: string;
   readonly collector?: string;
   readonly minTop?: number;
   /** Many machines lack it, which is not worth a word. */
@@ -45,11 +42,11 @@ interface ChartPlan {
 }
 
 const beforeDisks: readonly ChartPlan[] = [
-  { title: 'CPU', lines: { 'system.cpu.utilization': 'busy' }, causes: ['cpu-busy'], collector: 'cpu' },
+  { title: 'CPU', lines: { 'system.cpu.utilization': 'busy' }, topic: 'cpu', collector: 'cpu' },
   {
     title: 'Memory',
     lines: { 'system.memory.utilization': 'used', 'system.paging.utilization': 'swap' },
-    causes: ['memory-used', 'out-of-memory', 'swap-full'],
+    topic: 'memory',
     collector: 'memory',
   },
 ];
@@ -63,26 +60,26 @@ const afterDisks: readonly ChartPlan[] = [
       'starling.pressure.memory.some': 'memory',
       'starling.pressure.io.some': 'disks',
     },
-    causes: ['memory-pressure', 'io-pressure'],
+    topic: 'pressure',
     collector: 'pressure',
   },
   {
     title: 'Packet loss',
     lines: { 'starling.network.loss_ratio': 'all peers', 'starling.network.zone.loss_ratio': '' },
-    causes: ['network-loss', 'network-cut'],
+    topic: 'loss',
     // A loss of 3 % is a fault, and would be invisible on an axis up to 100 %.
     minTop: 0.1,
   },
   {
     title: 'Round trip',
     lines: { 'starling.network.round_trip': 'all peers', 'starling.network.zone.round_trip': '' },
-    causes: ['network-delay'],
+    topic: 'round-trip',
     minTop: 0.002,
   },
   {
     title: 'CPU by mode',
     lines: { 'system.cpu.time': '' },
-    causes: ['cpu-steal', 'cpu-throttled'],
+    topic: 'cpu-modes',
     isOptional: true,
     minTop: 0.1,
   },
@@ -98,7 +95,7 @@ const afterDisks: readonly ChartPlan[] = [
   },
   { title: 'Load over a minute', lines: { 'system.cpu.load_average.1m': 'tasks' }, isOptional: true, minTop: 1 },
   { title: 'Limits of the kernel', lines: { 'starling.kernel.limit.utilization': '' }, isOptional: true },
-  { title: 'Temperature', lines: { 'hw.temperature': '' }, causes: ['temperature'], isOptional: true, minTop: 100 },
+  { title: 'Temperature', lines: { 'hw.temperature': '' }, topic: 'temperature', isOptional: true, minTop: 100 },
 ];
 
 /** A replica has no values of a machine, so these charts take the place of `beforeDisks`. */
@@ -115,11 +112,14 @@ const mountpointAttribute = 'system.filesystem.mountpoint';
 
 type Metric = readonly [id: string, info: MetricInfo];
 
-/** Returns a machine's charts. Charts that explain a finding come first, and then a user's few metrics. */
+/**
+ * Returns a machine's charts. A user's few metrics come first.
+ * @param isWanted selects further built-in metrics, which get charts after the planned charts
+ */
 export function chartsOf(
   definitions: ReadonlyMap<string, MetricInfo>,
-  findings: readonly Finding[],
   isReplica = false,
+  isWanted: (id: string, planned: readonly Chart[]) => boolean = () => false,
 ): Chart[] {
   const metrics = [...definitions];
   const planned = (plans: readonly ChartPlan[]): Chart[] =>
@@ -132,38 +132,12 @@ export function chartsOf(
     ...fileSystemCharts(metrics).filter(({ lines }) => lines.length > 0 || !isReplica),
     ...planned(afterDisks),
   ];
-  const drawn = new Set(charts.flatMap(({ lines }) => lines.flatMap(metricsOfLine)));
-  const judged = new Set(findings.map(metricOf));
   const own = chartsByName(metrics.filter(([id]) => isOwnMetric(id)));
-  const others = chartsByName(
-    metrics.filter(
-      ([id]) => !drawn.has(id) && !isOwnMetric(id) && (judged.has(id) || id.startsWith('starling.check.')),
-    ),
-  );
-  const all = own.length <= maxLeadingCharts ? [...own, ...charts, ...others] : [...charts, ...own, ...others];
-  const rank = (chart: Chart): number => {
-    const index = findings.findIndex((finding) => explains(chart, finding));
-    return index < 0 ? findings.length : index;
-  };
-  return all.sort((a, b) => rank(a) - rank(b));
+  const others = chartsByName(metrics.filter(([id]) => !isOwnMetric(id) && isWanted(id, charts)));
+  return own.length <= maxLeadingCharts ? [...own, ...charts, ...others] : [...charts, ...own, ...others];
 }
 
-/** Whether the chart shows the cause of a finding. A finding from the signed history of a node has no evidence. */
-export function explains(chart: Chart, { id, cause, evidence }: Pick<Finding, 'id' | 'cause' | 'evidence'>): boolean {
-  const hasMetric = chart.lines.flatMap(metricsOfLine).some((metric) => metric === evidence['metric']);
-  return hasMetric || chart.causes.includes(cause) || chart.causes.includes(id);
-}
-
-function metricsOfLine({ metric, timeLeftMetric }: ChartLine): string[] {
-  return timeLeftMetric === undefined ? [metric] : [metric, timeLeftMetric];
-}
-
-/** The id of the metric that a rule judged; empty for other findings. */
-export function metricOf({ evidence }: Finding): string {
-  return drawnMetric(String(evidence['metric'] ?? ''));
-}
-
-function chartOf({ title, lines, causes = [], collector, minTop }: ChartPlan, metrics: readonly Metric[]): Chart {
+function chartOf({ title, lines, topic, collector, minTop }: ChartPlan, metrics: readonly Metric[]): Chart {
   // Idle time would dwarf the modes that explain something.
   const drawable = metrics.filter(([, { attributes }]) => attributes['cpu.mode'] !== 'idle');
   const members = Object.keys(lines).flatMap((name) => drawable.filter(([, info]) => info.name === name));
@@ -173,14 +147,14 @@ function chartOf({ title, lines, causes = [], collector, minTop }: ChartPlan, me
   const isCpuTime = metricName === 'system.cpu.time';
   const name = isCpuTime ? '' : metricName;
   return {
-    ...{ key: `${title} ${first?.[0] ?? ''}`, title, name, unit, causes, minTop: minTop ?? 0 },
+    ...{ key: `${title} ${first?.[0] ?? ''}`, title, name, unit, topic, minTop: minTop ?? 0 },
     ...(collector !== undefined && { collector }),
     isCpuTime,
     isShare: minTop === undefined && (isRatio(name, unit) || name.startsWith('starling.pressure.')),
     lines: members.slice(0, maxLines).map(([metric, info]) => ({
       metric,
       label: lines[info.name] || labelOf(info),
-      timeLeftMetric: timeLeftIdOf(info),
+      definition: info,
     })),
   };
 }
@@ -197,9 +171,8 @@ function fileSystemCharts(metrics: readonly Metric[]): Chart[] {
   );
   if (paths.length === 0) return [chartOf({ title: 'Disks', lines, collector: 'filesystem' }, [])];
   return paths.sort().map((path) => {
-    const causes = ['filesystem-full', 'filesystem-filling', 'inodes-used'].map((cause) => `${cause}:${path}`);
     const own = metrics.filter(([, { attributes }]) => attributes[mountpointAttribute] === path);
-    return chartOf({ title: `Disk ${printable(path)}`, lines, causes }, own);
+    return chartOf({ title: `Disk ${printable(path)}`, lines, topic: `disk:${path}` }, own);
   });
 }
 

@@ -1,40 +1,11 @@
-/** What the overview says about a machine besides its present values: its uptime, its ports and its trends. */
+/** What the overview says about a machine besides its present values: its uptime and its trends. */
 import { printable } from '@starling/contract';
-import type { ExpectationInfo } from '@starling/monitor/api';
 import { formatSpan } from './format.ts';
-import { plainOwnerOf } from '../monitor/domain/plain-words.ts';
-
-/** A row has room for this many ports. */
-const maxPorts = 5;
 
 /** Returns a text such as `up 3 d · ports 22, 80, 443`. A fact that the machine does not report is left out. */
-export function summaryOf(uptimeSeconds: number | null, expectations: readonly ExpectationInfo[]): string {
-  const ports = portsOf(expectations);
-  const closed = ports.filter(({ state }) => state === 'missing');
-  const open = ports.filter(({ state }) => state !== 'missing');
-  const facts = [
-    ...(uptimeSeconds === null ? [] : [`up ${uptimeText(uptimeSeconds)}`]),
-    ...(closed.length === 0 ? [] : [`${listPorts(closed)} closed`]),
-    ...(open.length === 0 ? [] : [listPorts(open)]),
-  ];
+export function summaryOf(uptimeSeconds: number | null, furtherFacts: readonly string[]): string {
+  const facts = [...(uptimeSeconds === null ? [] : [`up ${uptimeText(uptimeSeconds)}`]), ...furtherFacts];
   return printable(facts.join(' · '));
-}
-
-function listPorts(ports: readonly ExpectationInfo[]): string {
-  const names = ports.slice(0, maxPorts).map(({ name }) => name);
-  const rest = ports.length > maxPorts ? ` and ${ports.length - maxPorts} more` : '';
-  return `${ports.length === 1 ? 'port' : 'ports'} ${names.join(', ')}${rest}`;
-}
-
-/** Returns one line for each port, with the program that listens on the port. */
-export function describePorts(expectations: readonly ExpectationInfo[]): string {
-  return portsOf(expectations)
-    .map(({ name, owner }) => printable(`${name} ${plainOwnerOf(owner)}`.trim()))
-    .join('\n');
-}
-
-function portsOf(expectations: readonly ExpectationInfo[]): ExpectationInfo[] {
-  return expectations.filter(({ kind, state }) => kind === 'port' && state !== 'retired' && state !== 'stopped');
 }
 
 function uptimeText(seconds: number): string {

@@ -63,7 +63,7 @@ describe('the places of the graph', () => {
   });
 
   it('are split by a partition, while a dead machine stays on the side of the shown node', () => {
-    const sides = [[0], [2, 3]].map((reporting) => ({ name: '', reporting: reporting.map(idOf), findings: [] }));
+    const sides = [[0], [2, 3]].map((reporting) => ({ name: '', reporting: reporting.map(idOf) }));
     const { mesh } = setUp('aaab', { sides, fields: (index) => ({ state: index === 0 ? 'alive' : 'failed' }) });
     expect(
       mesh.places.map(({ name, side, machines, isOutOfReach }) => [name, side, machines.length, isOutOfReach]),

@@ -1,20 +1,46 @@
 /** The network as the graph shows it: the machines by place, the sides of a partition, and the known connections. */
-import { compareNames, groupBy, type Peer, printable, type TcpReason } from '@starling/contract';
-import type { MonitorDisagreement } from '@starling/monitor/api';
-import type { NetworkResponse } from '@starling/monitor/api';
-import { placeNamesOf } from '@starling/monitor/members/links/attachment';
+import {
+  compareNames,
+  type Disagreement,
+  groupBy,
+  type Peer,
+  placeNamesOf,
+  printable,
+  type TcpReason,
+} from '@starling/contract';
 import { formatQuantity } from './format.ts';
 import type { NetworkView, ShownNode } from './network-view.ts';
 
-export type Attachment = NonNullable<NetworkResponse['nodes'][number]['attachment']>;
+/** How a member is attached to the network. */
+export interface Attachment {
+  readonly isBehindRouter: boolean;
+  readonly connections: number;
+  /** The connections to other places. */
+  readonly outsideConnections: number;
+  readonly tcpConnections: number;
+  readonly tcpReason?: TcpReason;
+}
+
+/** What the members publish about their links. Only a plug-in measures these facts. */
+export interface GossipedLinks {
+  readonly nodes: readonly { readonly id: string; readonly attachment?: Attachment }[];
+  readonly zones: readonly { readonly zones: readonly string[]; readonly roundTripSeconds: number | null }[];
+  readonly badLinks: readonly {
+    readonly from: string;
+    readonly to: string;
+    readonly fault: string;
+    readonly lossRatio?: number;
+    readonly roundTripSeconds?: number;
+  }[];
+}
 
 export interface MeshInput {
   readonly view: NetworkView;
   /** The peers of the nodes that the gateway has asked. Nodes do not gossip their peers. */
   readonly reports: readonly { readonly id: string; readonly peers: readonly Peer[] }[];
   /** What all nodes gossip about their links. Null if the shown node judges no links: each connection's loss then counts. */
-  readonly gossiped: Pick<NetworkResponse, 'nodes' | 'zones' | 'badLinks'> | null;
-  readonly sides: NonNullable<MonitorDisagreement['sides']>;
+  readonly gossiped: GossipedLinks | null;
+  readonly sides: NonNullable<Disagreement['sides']>;
   /** The places as they were last shown. A branch whose machines no longer report then keeps its position. */
   readonly formerPlaces?: readonly MeshPlace[] | undefined;
 }
@@ -122,7 +148,7 @@ function lossFigure(ratio: number): string {
 }
 
 /** Returns a text such as `31 % loss` or `180 ms`. */
-function faultFigure(link: NetworkResponse['badLinks'][number]): string {
+function faultFigure(link: GossipedLinks['badLinks'][number]): string {
   if (link.fault === 'loss' && link.lossRatio !== undefined) return lossFigure(link.lossRatio);
   if (link.fault === 'delay' && link.roundTripSeconds !== undefined)
     return formatQuantity(link.roundTripSeconds, 's', '');

@@ -46,8 +46,3 @@ export function chooseMetric(metrics: readonly ShownMetric[], wanted: string | n
   const sorted = metrics.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   return sorted.find((metric) => metric.type === 'gauge') ?? sorted[0] ?? null;
 }
-
-/** Returns the metric that stands for a rule's metric. Nodes publish the pressure on busy disks only during a condition. */
-export function drawnMetric(ruleMetric: string): string {
-  return ruleMetric === 'starling.pressure.disk' ? 'starling.pressure.io.some' : ruleMetric;
-}

@@ -1,6 +1,6 @@
 /** The entries of the menu that chooses the value in the graph and the map. */
-import { hasWords } from '../monitor/domain/incident-text.ts';
 import { type ShownMetric, usefulMetrics } from './metric-choice.ts';
+import { hasWords } from './search-words.ts';
 
 /** The members describe themselves with these metrics, whose values say nothing. */
 const descriptive = ['starling.source.unmeasured', 'starling.system.info'];

@@ -1,8 +1,12 @@
 /** The network as one node sees it, built from the messages of the stream. Views are immutable. */
-import { distinctName, qualifiedNameOf } from '@starling/contract';
+import {
+  type ChangesMessage,
+  distinctName,
+  type NodesResponse,
+  qualifiedNameOf,
+  type SnapshotMessage,
+} from '@starling/contract';
 import type { Agreement, AsOf, MetricInfo, NodeSummary, Peer, StreamedNode } from '@starling/contract';
-import type { MonitorChangesMessage, MonitorNodesResponse, MonitorSnapshotMessage } from '@starling/monitor/api';
-import type { Finding } from '@starling/monitor/api';
 import { updateRejectionTimes, type RejectionTimes } from './rejections.ts';
 
 /** A node with its newest record. `values` has the main metrics only. */
@@ -37,8 +41,6 @@ export interface NetworkView {
   /** Ids of the nodes by their numbers in the stream. */
   readonly ids: ReadonlyMap<number, string>;
   readonly peers: readonly Peer[];
-  /** In no order; null if the node runs with telemetry only. */
-  readonly findings: readonly Finding[] | null;
   /** Number of records that the node has refused since it started, by reason. */
   readonly refused: Readonly<Record<string, number>>;
   readonly lastRejectedMs: RejectionTimes;
@@ -46,8 +48,6 @@ export interface NetworkView {
 
 /** More than any node tracks (docs/PROTOCOL.md section 11, limits.maxOrigins): a larger view is invalid. */
 export const maxNodes = 25_000;
-/** Keeps a faulty node from using up the memory of the page. */
-const maxFindings = 4 * maxNodes;
 /** Definitions above which unused ones are dropped. */
 const maxMetrics = 2_000;
 /** As many as a node can have (limits.maxConnections). */
@@ -55,7 +55,7 @@ export const maxPeers = 256;
 
 /** @param before the previous view, perhaps of another node; null for the first one */
 export function viewOfSnapshot(
-  message: MonitorSnapshotMessage,
+  message: SnapshotMessage,
   readAtMs: number,
   before: NetworkView | null = null,
 ): NetworkView {
@@ -74,7 +74,6 @@ export function viewOfSnapshot(
     nodes: new Map(nodesOf(message, { metrics, ids, nodes: before?.nodes ?? new Map(), readAtMs })),
     ids,
     peers: distinct(message.peers),
-    findings: message.findings === undefined ? null : withFindings([], message),
     refused,
     lastRejectedMs:
       before?.asOf.node !== asOf.node
@@ -85,7 +84,7 @@ export function viewOfSnapshot(
 
 /** The network at a past moment (page clock). Of connections, routes and refused records, nodes remember nothing. */
 export function viewOfPast(
-  { asOf, agreement, nodes, ...answer }: MonitorNodesResponse,
+  { asOf, agreement, nodes, ...answer }: NodesResponse,
   atMs: number,
   newest: NetworkView,
 ): NetworkView {
@@ -94,7 +93,6 @@ export function viewOfPast(
   return {
     ...newest,
     ...{ asOf, agreement, metrics, readAtMs: atMs },
-    findings: answer.findings ?? null,
     nodes: new Map(known.slice(0, maxNodes).map((one) => [one.node.id, one])),
     ...{ ids: new Map(), peers: [], refused: {}, lastRejectedMs: new Map() },
   };
@@ -104,7 +102,7 @@ type KnownBefore = Pick<NetworkView, 'metrics' | 'ids' | 'nodes' | 'readAtMs'>;
 
 /** Joins each record of the message with the node that it belongs to. */
 function* nodesOf(
-  { asOf, nodes, records }: MonitorSnapshotMessage | MonitorChangesMessage,
+  { asOf, nodes, records }: SnapshotMessage | ChangesMessage,
   known: KnownBefore,
 ): Generator<[string, KnownNode]> {
   const changed = new Map(nodes.map(({ number, ...node }) => [number, node]));
@@ -162,11 +160,7 @@ export function cutOffSinceMs({ asOf, readAtMs }: NetworkView): number | null {
 }
 
 /** Null when the changes do not apply to this view: another session, an old sequence number, or too many nodes. */
-export function viewWithChanges(
-  view: NetworkView,
-  message: MonitorChangesMessage,
-  readAtMs: number,
-): NetworkView | null {
+export function viewWithChanges(view: NetworkView, message: ChangesMessage, readAtMs: number): NetworkView | null {
   if (message.session !== view.session || message.sequence < view.sequence) return null;
   const nodes = new Map(view.nodes);
   for (const id of message.forgotten) nodes.delete(id);
@@ -187,20 +181,9 @@ export function viewWithChanges(
     nodes,
     ids,
     peers: message.peers === null ? view.peers : distinct(message.peers),
-    findings: view.findings && withFindings(view.findings, message),
     refused,
     lastRejectedMs: updateRejectionTimes(view.lastRejectedMs, view.refused, refused, readAtMs),
   };
-}
-
-function withFindings(
-  known: readonly Finding[],
-  { findings = [], endedFindings = [] }: Pick<MonitorChangesMessage, 'findings' | 'endedFindings'>,
-): readonly Finding[] {
-  if (findings.length + endedFindings.length === 0) return known;
-  const byKey = new Map([...known, ...findings].map((finding) => [finding.key, finding]));
-  for (const key of endedFindings) byKey.delete(key);
-  return [...byKey.values()].slice(0, maxFindings);
 }
 
 /** Adds definitions. When there are too many, the definitions that no node uses any more are dropped. */

@@ -1,7 +1,6 @@
-import { findingsOf } from '@starling/monitor/status-findings';
 import { expect, it } from 'vitest';
 import { viewOfSnapshot, type NetworkView } from './network-view.ts';
-import { defaultSort, foldFine, matcher, rowsOf, type Sort, type RowFacts } from './node-rows.ts';
+import { defaultSort, foldFine, matcher, problemsOfStates, type RowFacts, rowsOf, type Sort } from './node-rows.ts';
 import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.ts';
 
 const cpu = 'system.cpu.utilization';
@@ -15,13 +14,7 @@ const view = viewOfSnapshot(
   ]),
   0,
 );
-const factsOf = (shown: NetworkView): RowFacts => {
-  const nodes = [...shown.nodes.values()].map(({ node }) => node);
-  const findings = findingsOf({ asOf: shown.asOf, nodes });
-  return {
-    findings: new Map(findings.map((finding) => [finding.node, [finding]])),
-  };
-};
+const factsOf = (shown: NetworkView): RowFacts => ({ problems: problemsOfStates(shown) });
 const names = (sort: Sort, search = '', shown = view) =>
   rowsOf(shown, factsOf(shown), search, sort).map((row) => row.known.node.name);
 

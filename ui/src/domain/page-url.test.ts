@@ -5,11 +5,7 @@ import { idOf } from './sample-network.fixture.ts';
 
 const plain: PageState = {
   node: null,
-  incident: null,
-  when: null,
-  action: null,
-  service: null,
-  namespace: null,
+  fields: {},
   page: null,
   view: null,
   group: null,
@@ -36,11 +32,7 @@ it('has an empty query for the default state', () => {
 it('parses what it formatted', () => {
   const state: PageState = {
     node: idOf(1),
-    incident: '3fa2c41d-1798272000',
-    when: 'last night',
-    action: 'acknowledge',
-    service: 'Cluster DNS',
-    namespace: 'shop',
+    fields: {},
     page: 'network',
     view: 'map',
     group: 'zone',
@@ -65,12 +57,8 @@ it('parses what it formatted', () => {
 it('ignores invalid values and limits their length', () => {
   expect(
     parseQuery(
-      '?node=../x&incident=../x&namespace=a/b&view=cube&sort=-colour&at=noon&span=year&range=5m&zoom=2027-01-02..2027-01-01&statistic=p99',
+      '?node=../x&page=settings&view=cube&sort=-colour&at=noon&span=year&range=5m&zoom=2027-01-02..2027-01-01&statistic=p99',
     ),
   ).toEqual(plain);
   expect(parseQuery(`?search=${'x'.repeat(1_000)}`).search).toHaveLength(200);
-});
-
-it('a link to the settings may name an action', () => {
-  expect(parseQuery('?page=settings&action=add-check').action).toBe('add-check');
 });

@@ -1,33 +1,22 @@
 /** The state of the page in the query of its URL, so that a link shows the same view. */
-import { parseIncidentId } from '@starling/monitor/api';
 import { defaultSort, isSortColumn, type Sort } from './node-rows.ts';
 import { type ChartRange, chartRangeNames } from './series.ts';
 import { type TimeSpan, timeSpanNames } from './time-axis.ts';
 import type { Period } from './view-history.ts';
+import type { AddressExtension, AddressFields } from '../plug-in.ts';
 
 const viewNames = ['map', 'list'] as const;
 export type ViewName = (typeof viewNames)[number];
 
-const pageNames = ['metrics', 'network', 'settings'] as const;
-export type PageName = (typeof pageNames)[number];
-
-const settingActions = ['add-check', 'add-machine'] as const;
+const pageNames = ['metrics', 'network'];
 
 export interface PageState {
-  /** Null: the overview, unless a node, an incident or a service is shown. */
-  readonly page: PageName | null;
+  /** Null: the overview, unless a node is shown, or `fields` opens a page. */
+  readonly page: string | null;
   /** The id or the name of the selected node. */
   readonly node: string | null;
-  /** The id of the incident that is shown, or `all` for the list of incidents. It takes precedence over `node`. */
-  readonly incident: string | null;
-  /** The span of time of that list, as the user has typed it; null: the default span. */
-  readonly when: string | null;
-  /** The action that the page of an incident, or the page of settings, offers at once. */
-  readonly action: 'acknowledge' | (typeof settingActions)[number] | null;
-  /** The service whose page is shown: the name of a check, or the id of a subject of the graph. */
-  readonly service: string | null;
-  /** The Kubernetes namespace to which the overview and the list of incidents are narrowed; null: all. */
-  readonly namespace: string | null;
+  /** The fields of the plug-in. */
+  readonly fields: AddressFields;
   /** The form of the list of machines; null: by the number of nodes. */
   readonly view: ViewName | null;
   /** The label that groups the nodes of the map; null: the most telling one. */
@@ -88,22 +77,15 @@ function parseChart(
 }
 
 /** Ignores invalid values. */
-export function parseQuery(query: string): PageState {
+export function parseQuery(query: string, extension?: AddressExtension): PageState {
   const fields = new URLSearchParams(query);
   const text = (name: string) => fields.get(name)?.slice(0, maxTextLength) ?? '';
   const atMs = Date.parse(text('at'));
   const column = text('sort').replace(/^-/, '');
-  const page = pageNames.find((name) => name === text('page')) ?? null;
-  const actions =
-    page === 'settings' ? settingActions : parseIncidentId(text('incident')) === null ? [] : (['acknowledge'] as const);
   return {
-    page,
+    page: [...pageNames, ...(extension?.pageNames ?? [])].find((name) => name === text('page')) ?? null,
     node: /^\w[\w.-]*$/.exec(text('node'))?.[0] ?? null,
-    incident: text('incident') === 'all' || parseIncidentId(text('incident')) !== null ? text('incident') : null,
-    when: text('when') || null,
-    action: [...actions].find((name) => name === text('action')) ?? null,
-    service: text('service') || null,
-    namespace: /^[a-z0-9-]{1,63}$/.exec(text('namespace'))?.[0] ?? null,
+    fields: extension?.parse(text) ?? {},
     view: viewNames.find((name) => name === text('view')) ?? null,
     group: text('group') || null,
     ...parseChart(fields),
@@ -118,26 +100,24 @@ export function parseQuery(query: string): PageState {
 }
 
 /** With a leading `?`; empty when everything has its default. */
-export function formatQuery({ pastMs, sort, ...state }: PageState): string {
+export function formatQuery({ pastMs, sort, ...state }: PageState, extension?: AddressExtension): string {
   const sortText = `${sort.direction === 'descending' ? '-' : ''}${sort.column}`;
-  const { from, view, group, node, incident, metric, search, span, range } = state;
+  const { from, view, group, node, metric, search, span, range } = state;
   const fields = {
     page: state.page,
-    ...{ from, view, group, node, incident, metric, search, span, range },
+    ...{ from, view, group, node, metric, search, span, range },
     by: state.by,
     filter: state.filter,
     on: state.on,
     statistic: state.statistic,
     combine: state.combine,
     zoom: state.zoom && `${formatTime(state.zoom.fromMs)}..${formatTime(state.zoom.toMs)}`,
-    namespace: state.namespace,
-    when: state.incident === null ? null : state.when,
-    action: state.action,
-    service: state.service,
     sort: sortText === defaultSort.column ? null : sortText,
     at: pastMs === null ? null : formatTime(pastMs),
   };
-  const given = Object.entries(fields).filter((field): field is [string, string] => !!field[1]);
+  const given = Object.entries(extension?.format(fields, state.fields) ?? fields).filter(
+    (field): field is [string, string] => !!field[1],
+  );
   // A colon needs no escape in a query, and a time is easier to read without it.
   return given.length === 0 ? '' : `?${new URLSearchParams(given).toString().replaceAll('%3A', ':')}`;
 }

@@ -1,7 +1,5 @@
 import type { ListedSeriesMetric, SeriesResponse } from '@starling/contract';
-import type { Change } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
-import { changesOfChart } from '../monitor/domain/chart-changes.ts';
 import { chartsOf } from './machine-charts.ts';
 import { metricOf } from './sample-network.fixture.ts';
 import {
@@ -68,15 +66,6 @@ it('a time that lacks a machine is shaded, and no change is computed across it',
   expect([plotOf(lackingUntil(3)).bands, changeOf([1, 2, 4], { ...response, ...lackingUntil(3) })]).toEqual([[], 3]);
 });
 
-it('a chart of services marks only the changes of the services that it draws', () => {
-  const changes = ['shop/db', 'wiki/app', ''].map(
-    (name) =>
-      ({ node: 'a', type: 'restarted', text: name, owners: name ? [`unit/a/container ${name}`] : [] }) as Change,
-  );
-  const marked = changesOfChart(changes, questionOf(serviceMemory), response);
-  expect(marked.map(({ text }) => text)).toEqual(['shop/db']);
-});
-
 it('a value with quotes and commas stays one value of a filter', () => {
   const filter = withLabel('service=shop/*,queue=old', 'queue', 'a,b="c"');
   expect([valuesInFilter(filter, 'service'), valuesInFilter(filter, 'queue')]).toEqual([['shop/*'], ['a,b="c"']]);
@@ -89,7 +78,7 @@ it('the chart of a machine asks once for each metric, and finds each of its line
       { name: 'system.disk.io', attributes: { way }, unit: 'By', type: 'counter', slow: false } as const,
     ]),
   );
-  const chart = chartsOf(definitions, []).find(({ title }) => title === 'Disk I/O')!;
+  const chart = chartsOf(definitions).find(({ title }) => title === 'Disk I/O')!;
   expect(questionsOfChart(chart, definitions, 'db-1')).toMatchObject([
     { filter: 'way="read",way="write"', node: 'db-1' },
   ]);
@@ -105,7 +94,7 @@ it('the chart of a machine asks once for each metric, and finds each of its line
 
 it("a program's chart finds its line, although the storing node has added the program's name", () => {
   const definitions = new Map([['jobs', metricOf('jobs', { attributes: { queue: 'mail' } })]]);
-  const chart = chartsOf(definitions, []).find(({ title }) => title === 'Jobs')!;
+  const chart = chartsOf(definitions).find(({ title }) => title === 'Jobs')!;
   const lines = [{ name: 'queue=mail, starling.program=shop', series: 1, values: [7] }];
   const answer = datedSeries({ ...response, metric: { ...response.metric, name: 'jobs' }, lines }, period, period.toMs);
   const shop = { name: 'shop', labels: { 'starling.mode': 'library' } };

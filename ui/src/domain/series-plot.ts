@@ -57,7 +57,7 @@ export function perMinute({ chart, lines, ...content }: PlotContent): PlotConten
 
 /** Returns a chart without lines, which holds the place of a chart until its answer arrives. */
 export function emptyPlot(title: string): PlotContent {
-  const chart = { key: title, title, name: '', unit: '', minTop: 0, isShare: false, lines: [], causes: [] };
+  const chart = { key: title, title, name: '', unit: '', minTop: 0, isShare: false, lines: [] };
   const marks = { bands: [], thresholds: [], ticks: [], forecasts: [] };
   return { chart, period: { fromMs: 0, toMs: 0 }, timesMs: [], lines: [], ...marks, isAge: false };
 }

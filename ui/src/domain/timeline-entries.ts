@@ -1,14 +1,32 @@
 /**
- * What happened in the network, as an operator tells it. Problems come from the incident log, and everything else from the
- * events. Incidents of one cause, or events of one type, are one entry if they follow each other closely.
+ * What happened in the network, as an operator tells it: the events, and the problems that a plug-in has logged. Problems of
+ * one kind, or events of one type, are one entry if they follow each other closely.
  */
 import { printable, type TimelineEvent } from '@starling/contract';
-import { describeFinding, titleOf } from '@starling/monitor/api';
 import { formatCount } from './format.ts';
-import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { type DatedEvent, eventSeverity, type Severity, severityRank } from './timeline.ts';
+import type { AddressFields } from '../plug-in.ts';
 
-/** One event, or one incident. */
+export interface DatedProblem extends Pick<EntryItem, 'key' | 'node' | 'text' | 'severity'> {
+  readonly kind: string;
+  readonly fromMs: number;
+  /** Null while the problem is open. */
+  readonly untilMs: number | null;
+  /** How the problem has ended. The timeline has words for `resolved` and `unknown`. */
+  readonly outcome: string;
+  /** The fields that open the page of the problem; null if the problem has no page. */
+  readonly page: AddressFields | null;
+}
+
+export interface ProblemLog {
+  readonly problems: readonly DatedProblem[];
+  /** Returns one title for several problems of one kind. */
+  readonly titleOf: (problems: readonly DatedProblem[]) => string;
+}
+
+const emptyLog: ProblemLog = { problems: [], titleOf: () => '' };
+
+/** One event, or one problem. */
 export interface EntryItem {
   readonly key: string;
   /** Page clock. */
@@ -18,7 +36,7 @@ export interface EntryItem {
   readonly text: string;
   readonly severity: Severity;
   /** Null for an event. */
-  readonly incident: DatedIncident | null;
+  readonly problem: DatedProblem | null;
 }
 
 export interface TimelineEntry {
@@ -27,7 +45,7 @@ export interface TimelineEntry {
   readonly text: string;
   /** Page clock, like all times here. */
   readonly fromMs: number;
-  /** The end of the last item; null while an incident is open. */
+  /** The end of the last item; null while a problem is open. */
   readonly untilMs: number | null;
   readonly isProblem: boolean;
   /** True for events that happen in every network all the time. */
@@ -59,27 +77,13 @@ const summaries: Readonly<Record<string, (events: number, nodes: number, noun: s
 };
 const routineKinds: ReadonlySet<string> = new Set(['certificate', 'connection']);
 
-const problemTypes: ReadonlySet<string> = new Set([
-  'suspect',
-  'failed',
-  'cut-off',
-  'equivocation',
-  'clock',
-  'condition',
-]);
-
-/** Returns true if the incident log says all that the event says. Only the event of a node's return gives the reason. */
-export function repeatsIncident({ event: { type, conditions } }: DatedEvent): boolean {
-  return problemTypes.has(type) || (type === 'recovered' && conditions !== undefined);
-}
-
 /** Returns the entries, newest first. */
 export function timelineEntries(
   events: readonly DatedEvent[],
-  incidents: readonly DatedIncident[],
   memberNoun = 'machine',
+  log: ProblemLog = emptyLog,
 ): TimelineEntry[] {
-  const items = [...events.map(groupOfEvent), ...incidents.map(groupOfIncident)];
+  const items = [...events.map(groupOfEvent), ...log.problems.map(groupOfProblem)];
   const groups: Group[] = [];
   const newest = new Map<string, Group>();
   for (const next of items.sort((a, b) => a.items[0].atMs - b.items[0].atMs)) {
@@ -91,7 +95,7 @@ export function timelineEntries(
       groups.push(next);
     }
   }
-  return groups.map((group) => entryOf(group, memberNoun)).reverse();
+  return groups.map((group) => entryOf(group, memberNoun, log)).reverse();
 }
 
 function kindOf({ type }: TimelineEvent): string {
@@ -102,24 +106,23 @@ function groupOfEvent({ event, atMs, key }: DatedEvent): Group {
   const { node, text } = event;
   return {
     kind: kindOf(event),
-    items: [{ key: String(key), atMs, node, text, severity: eventSeverity(event), incident: null }],
+    items: [{ key: String(key), atMs, node, text, severity: eventSeverity(event), problem: null }],
   };
 }
 
-function groupOfIncident(incident: DatedIncident): Group {
-  const { id: key, fromMs: atMs, untilMs, finding } = incident;
-  const { cause, node, severity } = finding;
+function groupOfProblem(problem: DatedProblem): Group {
+  const { key, kind, fromMs: atMs, untilMs, node, text, severity } = problem;
   return {
-    // Incidents that have ended must not add to the number of open incidents.
-    kind: `${untilMs === null ? 'open' : 'ended'} ${cause}`,
-    items: [{ key, atMs, node: node || null, text: printable(describeFinding(finding)), severity, incident }],
+    // Problems that have ended must not add to the number of open problems.
+    kind: `${untilMs === null ? 'open' : 'ended'} ${kind}`,
+    items: [{ key, atMs, node, text, severity, problem }],
   };
 }
 
-function entryOf(group: Group, memberNoun: string): TimelineEntry {
+function entryOf(group: Group, memberNoun: string, log: ProblemLog): TimelineEntry {
   const { kind, items } = group;
   const [first] = items;
-  const ends = items.map(({ incident, atMs }) => (incident === null ? atMs : (incident.untilMs ?? Infinity)));
+  const ends = items.map(({ problem, atMs }) => (problem === null ? atMs : (problem.untilMs ?? Infinity)));
   const untilMs = Math.max(...ends);
   return {
     key: `${kind} ${first.key}`,
@@ -127,28 +130,25 @@ function entryOf(group: Group, memberNoun: string): TimelineEntry {
       (worst, { severity }) => (severityRank[severity] > severityRank[worst] ? severity : worst),
       first.severity,
     ),
-    text: textOf(group, memberNoun),
+    text: textOf(group, memberNoun, log),
     fromMs: first.atMs,
     untilMs: Number.isFinite(untilMs) ? untilMs : null,
-    isProblem: first.incident !== null,
+    isProblem: first.problem !== null,
     isRoutine: routineKinds.has(kind),
     items,
   };
 }
 
-function textOf({ kind, items }: Group, memberNoun: string): string {
+function textOf({ kind, items }: Group, memberNoun: string, log: ProblemLog): string {
   const [first, ...others] = items;
   if (others.length === 0) return first.text;
   const nodes = new Set(items.map(({ node }) => node)).size;
   // The phrases of a cause are about nodes, not about a pair, a zone or a service.
-  if (first.incident === null || first.node === null)
+  if (first.problem === null || first.node === null)
     return (
       summaries[kind]?.(items.length, nodes, memberNoun) ??
       `${first.text} (and ${formatCount(others.length)} more like it)`
     );
-  const title = titleOf(
-    [first.incident.finding, ...others.flatMap(({ incident }) => incident?.finding ?? [])],
-    memberNoun,
-  );
+  const title = log.titleOf(items.flatMap(({ problem }) => problem ?? []));
   return printable(nodes === 1 ? `${title}, ${formatCount(items.length)} times` : title);
 }

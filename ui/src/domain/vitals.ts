@@ -1,6 +1,5 @@
 /** The three values that compare machines at a glance. */
 import { isProgram, isReplica } from '@starling/contract';
-import type { Finding } from '@starling/monitor/api';
 import type { KnownNode } from './network-view.ts';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */
@@ -19,21 +18,6 @@ export type Vitals = Readonly<Record<VitalName, number | null>> & {
   /** The mount point of the fullest file system. */
   readonly mountpoint: string;
 };
-
-/** The causes of the findings that each value explains. */
-const causesOfVital: Readonly<Record<VitalName, readonly string[]>> = {
-  cpu: ['cpu-busy'],
-  memory: ['memory-used'],
-  disk: ['filesystem-full'],
-};
-
-/** The forecast of the memory. Importing the function that builds this id would add the forecasts to the first load. */
-const memoryTimeLeft = 'starling.time_left{resource="memory"}';
-
-/** Whether a column of the table shows the value behind a finding. */
-export function isAboutVital({ cause, evidence }: Finding, vital: VitalName): boolean {
-  return causesOfVital[vital].includes(cause) || (vital === 'memory' && evidence['metric'] === memoryTimeLeft);
-}
 
 const fileSystem = /^system\.filesystem\.utilization\{.*mountpoint="(.*)"\}/;
 

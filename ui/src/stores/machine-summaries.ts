@@ -1,7 +1,4 @@
-/** The ports and the trends of all machines of a small network, for the rows of the table. */
-import { computed, type ComputedRef } from 'vue';
-import type { ExpectationInfo } from '@starling/monitor/api';
-import { fetchExpectations } from '../monitor/api/expectations.ts';
+/** The trends of all machines of a small network, for the rows of the table. */
 import { fetchHistory, isNotFound } from '../api/rest.ts';
 import { type Trend, trendOf } from '../domain/machine-summary.ts';
 import { maxOverviewNodes, type VitalName } from '../domain/vitals.ts';
@@ -10,8 +7,6 @@ import { usePage } from './page.ts';
 import { usePoll } from './poll.ts';
 
 export interface MachineSummaries {
-  /** By node id. */
-  readonly expectations: ComputedRef<ReadonlyMap<string, readonly ExpectationInfo[]>>;
   /** Returns the last hour of a column, or null if the column has no trend. */
   readonly trend: (node: string, column: VitalName) => Trend | null;
 }
@@ -20,7 +15,7 @@ const trendMetrics = { cpu: 'system.cpu.utilization', memory: 'system.memory.uti
 const trendMs = 3_600_000;
 const intervalMs = 30_000;
 
-/** Both are empty in a large network and for the past. A node with telemetry only knows no ports. */
+/** A large network has no trends, and neither has the past. */
 export function useMachineSummaries(): MachineSummaries {
   const network = useNetwork();
   const page = usePage();
@@ -30,12 +25,6 @@ export function useMachineSummaries(): MachineSummaries {
   };
   const ignoreNotFound = (error: unknown): Promise<null> =>
     isNotFound(error) ? Promise.resolve(null) : Promise.reject(error as Error);
-  const ports = usePoll({
-    // A port that closes is a finding, so a change of the findings repeats the request.
-    wanted: () => wanted() && `${wanted()} ${network.presentFindings.value.length}`,
-    intervalMs: () => intervalMs,
-    request: () => fetchExpectations(null, page.from).catch(ignoreNotFound),
-  });
   const trends = usePoll({
     wanted,
     intervalMs: () => intervalMs,
@@ -48,7 +37,6 @@ export function useMachineSummaries(): MachineSummaries {
     },
   });
   return {
-    expectations: computed(() => new Map(ports.answer.value?.nodes.map(({ id, expectations }) => [id, expectations]))),
     trend: (node, column) => trends.answer.value?.get(`${node} ${column}`) ?? null,
   };
 }

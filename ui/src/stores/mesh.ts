@@ -1,7 +1,8 @@
 /** The mesh of the network. The gateway is asked for connections only while a graph shows them. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchConnections, fetchLinks } from '../api/rest.ts';
+import { fetchConnections } from '../api/rest.ts';
 import { type Mesh, meshOf } from '../domain/mesh.ts';
+import { usePlugIn } from '../plug-in.ts';
 import { useNetwork } from './network.ts';
 import { usePage } from './page.ts';
 import { usePoll } from './poll.ts';
@@ -23,7 +24,9 @@ export function useMesh(isShown: () => boolean): ShownMesh {
   const page = usePage();
   const wanted = (): string | null => (page.pastMs === null && isShown() ? 'live' : null);
   const connections = usePoll({ wanted, intervalMs: () => intervalMs, request: fetchConnections });
-  const links = usePoll({ wanted, intervalMs: () => linksIntervalMs, request: () => fetchLinks(page.from) });
+  const { fetchLinks } = usePlugIn();
+  const links =
+    fetchLinks && usePoll({ wanted, intervalMs: () => linksIntervalMs, request: () => fetchLinks(page.from) });
   const reports = computed(() => {
     const { value: view } = network.view;
     const asked = connections.error.value === null ? connections.answer.value?.nodes : [];
@@ -34,7 +37,7 @@ export function useMesh(isShown: () => boolean): ShownMesh {
     const { value: view } = network.view;
     if (view === null || !isShown()) return null;
     // Until the first answer, no link is bad. A node with telemetry only judges no links, and answers with an error.
-    const gossiped = links.error.value === null ? (links.answer.value ?? nothingGossiped) : null;
+    const gossiped = links?.error.value === null ? (links.answer.value ?? nothingGossiped) : null;
     const sides = (page.pastMs === null ? network.disagreement.value?.sides : null) ?? [];
     return meshOf({ view, reports: reports.value, gossiped, sides, formerPlaces: before?.places });
   });

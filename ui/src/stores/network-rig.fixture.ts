@@ -3,6 +3,7 @@ import type { GatewayStatus } from '@starling/contract';
 import { createPinia } from 'pinia';
 import { createRenderer, defineComponent, h } from 'vue';
 import { vi } from 'vitest';
+import { type PlugIn, plugInKey } from '../plug-in.ts';
 import { provideNetwork, type Network } from './network.ts';
 
 export class FakeWebSocket {
@@ -44,6 +45,7 @@ export class NetworkRig {
     search = '',
     gateway: GatewayStatus | null = gatewayWithTargets('node-1', 'node-2'),
     inside: () => void = () => undefined,
+    plugIn: PlugIn = {},
   ) {
     this.gateway = gateway;
     vi.useFakeTimers();
@@ -96,7 +98,7 @@ export class NetworkRig {
       }),
     );
     app.config.warnHandler = (warning) => this.warnings.push(warning);
-    app.use(createPinia()).mount({});
+    app.provide(plugInKey, plugIn).use(createPinia()).mount({});
     this.network = network as unknown as Network;
     this.leave = () => {
       app.unmount();

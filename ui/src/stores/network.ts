@@ -15,25 +15,15 @@ import {
   type Ref,
   type ShallowRef,
 } from 'vue';
-import { groupByEach, nounOfMembers } from '@starling/contract';
-import { findingsOf } from '@starling/monitor/status-findings';
-import { withOtherSides } from '@starling/monitor/members/links/other-sides';
+import { type Disagreement, nounOfMembers, type StreamMessage } from '@starling/contract';
 import type { Fallback, GatewayStatus, UpstreamStatus } from '@starling/contract';
-import {
-  type Finding,
-  findingsOwnedBy,
-  type MonitorDisagreement,
-  type MonitorStreamMessage,
-  sortFindings,
-} from '@starling/monitor/api';
 import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.ts';
+import { createMessageReader } from '../api/stream-message.ts';
 import { openStream, type Stream } from '../api/stream.ts';
-import { attentionOf, type AttentionItem } from '../monitor/domain/attention.ts';
 import { connectionStatus, type ConnectionStatus, type StreamState } from '../domain/connection-status.ts';
 import { describeFailures } from '../domain/failed-requests.ts';
 import { formatSpan } from '../domain/format.ts';
 import {
-  ageSeconds,
   cutOffSinceMs,
   nameOf,
   viewOfPast,
@@ -42,23 +32,23 @@ import {
   type NetworkView,
   type ShownNode,
 } from '../domain/network-view.ts';
-import type { DatedIncident } from '../monitor/domain/logged-incidents.ts';
 import { usefulLabels } from '../domain/node-groups.ts';
 import { matcher } from '../domain/node-rows.ts';
 import { stateText } from '../domain/node-state.ts';
 import { listTargets, type TargetOption } from '../domain/targets.ts';
 import { emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.ts';
-import { repeatsIncident, timelineEntries, type TimelineEntry } from '../domain/timeline-entries.ts';
 import { ViewHistory } from '../domain/view-history.ts';
+import { type Problems, usePlugIn } from '../plug-in.ts';
 import { pageTimeMs, useClock } from './clock.ts';
 import { useColourMetric, type ColourMetric } from './colour-metric.ts';
+import { useEvents } from './events.ts';
 import { useFailedRequests } from './failed-requests.ts';
-import { useEvents, useIncidentLog } from '../monitor/stores/incident-log.ts';
 import { usePage } from './page.ts';
 import { usePoll } from './poll.ts';
 import { useRequest } from './request.ts';
+import { useStateProblems } from './state-problems.ts';
 
-export interface Network extends ColourMetric {
+export interface Network extends ColourMetric, Problems {
   /**
    * The view on display: the newest one, or a past one while looking back. Null before the first snapshot, and for a time of
    * which nothing is known.
@@ -70,10 +60,6 @@ export interface Network extends ColourMetric {
   /** Page clock. */
   readonly nowMs: Readonly<Ref<number>>;
   readonly timeline: Readonly<ShallowRef<Timeline>>;
-  /** The incidents of the last day, oldest first. */
-  readonly incidents: ComputedRef<readonly DatedIncident[]>;
-  /** What happened up to now, newest first. */
-  readonly entries: ComputedRef<readonly TimelineEntry[]>;
   /** The nodes whose view the gateway can show; the designated one is the first. */
   readonly targets: ComputedRef<readonly TargetOption[]>;
   readonly status: ComputedRef<ConnectionStatus>;
@@ -97,19 +83,10 @@ export interface Network extends ColourMetric {
   /** Why another node than the designated one is shown; null while that one is, or another was chosen. */
   readonly fallback: Readonly<ShallowRef<Fallback | null>>;
   /** Null while the targets have the same view. */
-  readonly disagreement: Readonly<ShallowRef<MonitorDisagreement | null>>;
+  readonly disagreement: Readonly<ShallowRef<Disagreement | null>>;
   readonly showViewOf: (target: string) => void;
   /** Ids of the nodes that match the search. */
   readonly matches: ComputedRef<ReadonlySet<string>>;
-  /** What is wrong with the nodes of `view`, worst first. */
-  readonly findings: ComputedRef<readonly Finding[]>;
-  /** What is wrong with the nodes of `newest`, worst first. */
-  readonly presentFindings: ComputedRef<readonly Finding[]>;
-  /** `findings`, narrowed to the chosen namespace and the causes of its incidents. */
-  readonly chosenFindings: ComputedRef<readonly Finding[]>;
-  /** `findings` by node id. */
-  readonly findingsByNode: ComputedRef<ReadonlyMap<string, readonly Finding[]>>;
-  readonly attention: ComputedRef<readonly AttentionItem[]>;
   /** Labels that divide the nodes into a few groups, the most telling one first. */
   readonly labels: ComputedRef<readonly string[]>;
   /** The label that groups the nodes; null if there is none. */
@@ -140,6 +117,8 @@ export function useNetwork(): Network {
 /** Receives the stream of the chosen target until the calling component is unmounted. */
 function useStream() {
   const page = usePage();
+  const { streamSchemas, extendView } = usePlugIn();
+  const readMessage = createMessageReader(streamSchemas);
   const newest = shallowRef<NetworkView | null>(null);
   /** Like `newest`, but kept while connecting to another target. */
   const lastView = shallowRef<NetworkView | null>(null);
@@ -147,7 +126,7 @@ function useStream() {
   const gateway = shallowRef<GatewayStatus | null>(null);
   const upstream = shallowRef<UpstreamStatus | null>(null);
   const fallback = shallowRef<Fallback | null>(null);
-  const disagreement = shallowRef<MonitorDisagreement | null>(null);
+  const disagreement = shallowRef<Disagreement | null>(null);
   const streamState = shallowRef<StreamState>('connecting');
   /** Why the last request to the gateway failed; null if the gateway answered it. */
   const gatewayError = shallowRef<string | null>(null);
@@ -163,7 +142,7 @@ function useStream() {
   };
 
   /** Returns the position from which the stream can resume; null when the message does not apply. */
-  const handleMessage = (message: MonitorStreamMessage): string | null => {
+  const handleMessage = (message: StreamMessage): string | null => {
     const readAtMs = pageTimeMs();
     if (message.type === 'upstream') {
       upstream.value = message.upstream;
@@ -186,6 +165,7 @@ function useStream() {
     if (message.type === 'snapshot') view = viewOfSnapshot(message, readAtMs, before);
     else if (before !== null) view = viewWithChanges(before, message, readAtMs);
     if (view === null) return null;
+    view = extendView?.(view, message) ?? view;
     const add = message.type === 'snapshot' ? withSnapshotEvents : withEvents;
     timeline.value = add(timeline.value, message.events, message.asOf, readAtMs);
     // Not reactive, so it must be there before the view changes.
@@ -219,7 +199,7 @@ function useStream() {
     (from) => {
       stream?.close();
       reset();
-      stream = openStream(location.href, from, { message: handleMessage, state: handleStreamState });
+      stream = openStream(location.href, from, { message: handleMessage, state: handleStreamState }, readMessage);
     },
     { immediate: true },
   );
@@ -243,6 +223,7 @@ function useStream() {
 /** The view at the chosen time. The page requests it if it has not received it itself. */
 function useShownView({ newest, past, isConnected }: Pick<Network, 'newest' | 'past' | 'isConnected'>) {
   const page = usePage();
+  const { extendView } = usePlugIn();
   const wanted = computed(() =>
     page.pastMs !== null && newest.value !== null && past.canRequest(page.pastMs) ? page.pastMs : null,
   );
@@ -251,7 +232,8 @@ function useShownView({ newest, past, isConnected }: Pick<Network, 'newest' | 'p
     request: (atMs) => fetchNodesAt(pageTimeMs() - atMs, page.from),
     receive: (answer, atMs) => {
       if (newest.value === null) return;
-      past.addRequested(viewOfPast(answer, atMs, newest.value));
+      const view = viewOfPast(answer, atMs, newest.value);
+      past.addRequested(extendView?.(view, answer) ?? view);
       triggerRef(newest);
     },
   });
@@ -265,20 +247,10 @@ function useShownView({ newest, past, isConnected }: Pick<Network, 'newest' | 'p
 
 export const telemetryOnlyText = 'The shown node runs with telemetry only. Choose another node in the top bar.';
 
-function findingsIn(view: NetworkView | null): Finding[] {
-  if (view === null) return [];
-  if (view.findings !== null) return sortFindings(view.findings);
-  // A node with telemetry only computes no findings, and must not make the network look healthy.
-  const nodes = [...view.nodes.values()].map((known) =>
-    // The stream sends a silent node only once, so compute its current age here.
-    known.node.state === 'suspect' ? { ...known.node, ageSeconds: ageSeconds(known, view.readAtMs) } : known.node,
-  );
-  return findingsOf({ asOf: view.asOf, nodes });
-}
-
 /** Connects to the gateway and makes the network available to `useNetwork` in all components below. */
 export function provideNetwork(): Network {
   const page = usePage();
+  const { useProblems = useStateProblems, routeNames } = usePlugIn();
   const nowMs = useClock();
   const { newest, lastView, timeline, past, isConnected, ...connection } = useStream();
   const { gateway, gatewayError, upstream, fallback, disagreement, streamState } = connection;
@@ -296,25 +268,11 @@ export function provideNetwork(): Network {
       ? fallback.value?.shown || target.value || 'the first machine'
       : nameOf(newest.value, newest.value.asOf.node),
   );
-  const presentFindings = computed(() => {
-    const { value: now } = newest;
-    if (now === null || disagreement.value === null) return findingsIn(now);
-    const snapshot = { asOf: now.asOf, nodes: [...now.nodes.values()].map(({ node }) => node) };
-    return sortFindings(withOtherSides(findingsIn(now), snapshot, disagreement.value));
-  });
-  const findings = computed(() => (view.value === newest.value ? presentFindings.value : findingsIn(view.value)));
-  const chosenFindings = computed(() =>
-    page.namespace === null
-      ? findings.value
-      : findingsOwnedBy(findings.value, ({ namespace }) => namespace === page.namespace),
-  );
-  const findingsByNode = computed(() => groupByEach(findings.value, ({ subject }) => subject.nodes));
-  const labels = computed<string[]>((before) =>
-    view.value === null ? [] : usefulLabels(view.value, new Set(findings.value.map(({ node }) => node)), before?.[0]),
-  );
-  const events = useEvents(newest, timeline);
-  const log = useIncidentLog(newest, presentFindings, { from: '24h' });
   const memberNoun = computed(() => nounOfMembers(Array.from(view.value?.nodes.values() ?? [], ({ node }) => node)));
+  const problems = useProblems({ view, newest, disagreement, memberNoun, events: useEvents(newest, timeline) });
+  const labels = computed<string[]>((before) =>
+    view.value === null ? [] : usefulLabels(view.value, problems.faultyNodes.value, before?.[0]),
+  );
   const silence = shallowRef<{ hasAnswered: boolean; error: string | null }>({ hasAnswered: false, error: null });
   const status = computed(() =>
     connectionStatus({
@@ -328,7 +286,7 @@ export function provideNetwork(): Network {
       sampleIntervalSeconds: newest.value?.sampleIntervalSeconds ?? 1,
       nowMs: nowMs.value,
       cutOffSinceMs: newest.value === null ? null : cutOffSinceMs(newest.value),
-      findings: newest.value?.findings,
+      isCertificateExpired: problems.isCertificateExpired.value,
     }),
   );
   // A frozen gateway keeps its stream open, so only a request tells a silent gateway from a silent node.
@@ -357,24 +315,13 @@ export function provideNetwork(): Network {
     nowMs,
     shownMs: computed(() => (page.pastMs === null ? nowMs.value : (view.value?.readAtMs ?? page.pastMs))),
     timeline,
-    incidents: log.incidents,
-    entries: computed(() => {
-      // A node without an incident log knows its past problems only as events.
-      const shown = log.isUnsupported.value ? events.value : events.value.filter((event) => !repeatsIncident(event));
-      // One outage is one bar. The page of its incident has the victims.
-      return timelineEntries(
-        shown,
-        log.incidents.value.filter(({ finding }) => finding.role !== 'affected'),
-        memberNoun.value,
-      );
-    }),
     targets,
     status,
     outdatedFor,
     failures: computed(() =>
       isOutdated.value || failedRequests.size === 0
         ? null
-        : describeFailures([...failedRequests.values()], nowMs.value),
+        : describeFailures([...failedRequests.values()], nowMs.value, routeNames),
     ),
     stateTextOf: (node) => (node.state === 'alive' && isOutdated.value ? 'state unknown' : stateText(node)),
     fromName,
@@ -385,16 +332,12 @@ export function provideNetwork(): Network {
     disagreement,
     showViewOf: (name) => (page.from = name === targets.value[0]?.name ? null : name),
     matches: computed(
-      () => new Set(nodes.value.filter(matcher(page.search, findingsByNode.value)).map(({ node }) => node.id)),
+      () => new Set(nodes.value.filter(matcher(page.search, problems.problemsByNode.value)).map(({ node }) => node.id)),
     ),
     ...useColourMetric(view),
-    findings,
-    presentFindings,
-    chosenFindings,
-    findingsByNode,
+    ...problems,
     labels,
     groupBy: computed(() => labels.value.find((label) => label === page.group) ?? labels.value[0] ?? null),
-    attention: computed(() => (view.value === null ? [] : attentionOf(view.value, chosenFindings.value))),
     hint: computed(() => gateway.value?.hint ?? null),
     warning: computed(() => gateway.value?.warning),
     past,

@@ -4,9 +4,10 @@ import { computed, ref, watch } from 'vue';
 import { useDebounceFn, useMediaQuery, useEventListener } from '@vueuse/core';
 import type { ColourScheme } from '../domain/colour-scale.ts';
 import type { SortColumn } from '../domain/node-rows.ts';
-import { parseQuery, formatQuery, wholeSeconds, type PageName, type PageState } from '../domain/page-url.ts';
+import { parseQuery, formatQuery, wholeSeconds, type PageState } from '../domain/page-url.ts';
 import type { ChartAddress } from '../domain/series-question.ts';
 import { vitalNames } from '../domain/vitals.ts';
+import { type AddressFields, usePlugIn } from '../plug-in.ts';
 
 export type Theme = 'auto' | ColourScheme;
 
@@ -24,7 +25,10 @@ function storedTheme(): Theme {
 }
 
 export const usePage = defineStore('page', () => {
-  const state = ref<PageState>(parseQuery(location.search));
+  const { address: extension } = usePlugIn();
+  const { pageFields = [], stepFields = [] } = extension ?? {};
+  const queryOf = (page: PageState): string => formatQuery(page, extension);
+  const state = ref<PageState>(parseQuery(location.search, extension));
   const field = <Key extends keyof PageState>(key: Key) =>
     computed({
       get: () => state.value[key],
@@ -38,7 +42,7 @@ export const usePage = defineStore('page', () => {
     theme.value === 'auto' ? (isSystemDark.value ? 'dark' : 'light') : theme.value,
   );
 
-  const path = () => location.pathname + formatQuery(state.value);
+  const path = () => location.pathname + queryOf(state.value);
   const updateUrl = (isStep: boolean) => {
     const url = path();
     if (url === location.pathname + location.search) return;
@@ -49,13 +53,13 @@ export const usePage = defineStore('page', () => {
   const updateUrlSoon = useDebounceFn(() => updateUrl(false), 200);
   watch(state, (now, before) => {
     // The back button returns to the previous node, view or target, not to each letter of a search.
-    const isStep = (['page', 'node', 'incident', 'service', 'namespace', 'view', 'from'] as const).some(
-      (key) => now[key] !== before[key],
-    );
+    const isStep =
+      (['page', 'node', 'view', 'from'] as const).some((key) => now[key] !== before[key]) ||
+      stepFields.some((name) => now.fields[name] !== before.fields[name]);
     if (isStep || (now.page === 'metrics' && now.metric !== before.metric)) updateUrl(true);
     else void updateUrlSoon();
   });
-  useEventListener(window, 'popstate', () => (state.value = parseQuery(location.search)));
+  useEventListener(window, 'popstate', () => (state.value = parseQuery(location.search, extension)));
   watch(colourScheme, (now) => document.documentElement.setAttribute('data-theme', now), { immediate: true });
 
   function setTheme(next: Theme) {
@@ -82,13 +86,11 @@ export const usePage = defineStore('page', () => {
     ...state.value,
     page: null,
     node: null,
-    incident: null,
-    action: null,
-    service: null,
     zoom: null,
     // The metric of a chart is not the metric that colours the map.
     ...((state.value.page === 'metrics' || page.page === 'metrics') && noChart),
     ...page,
+    fields: { ...state.value.fields, ...Object.fromEntries(pageFields.map((name) => [name, null])), ...page.fields },
   });
   /** A chart that is opened from another chart keeps the period. */
   const openingChart = (chart: Partial<ChartAddress>): PageState =>
@@ -99,22 +101,16 @@ export const usePage = defineStore('page', () => {
       get: () => state.value.node,
       set: (node) => (state.value = opening({ node })),
     }),
-    incident: computed(() => state.value.incident),
-    showIncident: (incident: string) => (state.value = opening({ incident })),
-    addressOfIncident: (incident: string) => formatQuery(opening({ incident })),
-    service: computed(() => state.value.service),
-    showService: (service: string) => (state.value = opening({ service })),
-    addressOfService: (service: string) => formatQuery(opening({ service })),
-    namespace: computed(() => state.value.namespace),
-    showNamespace: (namespace: string | null) => (state.value = opening({ namespace })),
-    addressOfNamespace: (namespace: string | null) => formatQuery(opening({ namespace })) || '.',
-    when: field('when'),
-    action: field('action'),
+    /** The fields of the plug-in. */
+    fields: field('fields'),
     name: computed(() => state.value.page),
-    showPage: (page: PageName, action: PageState['action'] = null) => (state.value = opening({ page, action })),
-    addressOfPage: (page: PageName, action: PageState['action'] = null) => formatQuery(opening({ page, action })),
+    isOnSubpage: computed(
+      () => (state.value.page ?? state.value.node) !== null || pageFields.some((name) => state.value.fields[name]),
+    ),
+    showPage: (page: string | null, fields: AddressFields = {}) => (state.value = opening({ page, fields })),
+    addressOfPage: (page: string | null, fields: AddressFields = {}) => queryOf(opening({ page, fields })),
     showOverview: () => (state.value = opening({ view: null })),
-    addressOfOverview: () => formatQuery(opening({ view: null })) || '.',
+    addressOfOverview: () => queryOf(opening({ view: null })) || '.',
     /** A search shows its results on the overview. */
     searchFor: (search: string) => (state.value = opening({ search })),
     /** True while the user has stopped the picture of the gossip. */
@@ -138,12 +134,12 @@ export const usePage = defineStore('page', () => {
     zoom: field('zoom'),
     chart: computed((): ChartAddress => state.value),
     showChart: (chart: Partial<ChartAddress>) => (state.value = openingChart(chart)),
-    addressOfChart: (chart: Partial<ChartAddress>) => formatQuery(openingChart(chart)),
+    addressOfChart: (chart: Partial<ChartAddress>) => queryOf(openingChart(chart)),
     /** A link to the page of a node, or to all nodes. */
-    addressOf: (node: string | null) => formatQuery(opening({ node })) || '.',
+    addressOf: (node: string | null) => queryOf(opening({ node })) || '.',
     /** A link to what the page shows. */
     address: (changes: Partial<PageState> = {}) =>
-      new URL(location.pathname + formatQuery({ ...state.value, ...changes }), location.href).href,
+      new URL(location.pathname + queryOf({ ...state.value, ...changes }), location.href).href,
     theme,
     colourScheme,
     setTheme,

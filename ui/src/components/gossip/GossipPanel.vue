@@ -5,6 +5,7 @@ import { useElementSize, useWindowSize } from '@vueuse/core';
 import { formatCount } from '../../domain/format.ts';
 import type { Mesh } from '../../domain/mesh.ts';
 import { slowdownOf, type Trace } from '../../domain/spread.ts';
+import { usePlugIn } from '../../plug-in.ts';
 import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import PageLink from '../PageLink.vue';
@@ -28,6 +29,7 @@ const emit = defineEmits<{ select: [id: string] }>();
 const network = useNetwork();
 const { memberNoun: noun } = network;
 const page = usePage();
+const { addMember } = usePlugIn();
 const viewport = useWindowSize();
 const count = computed(() => network.view.value?.nodes.size ?? 0);
 watchPostEffect((onCleanup) => {
@@ -86,7 +88,7 @@ const legend = computed(() => {
     </header>
     <p v-if="count <= 1" class="panel-text secondary">
       {{ network.fromName.value }} is the only {{ noun }}. With a second one, each tells you when the other fails.
-      <PageLink name="settings" action="add-machine">Add a machine</PageLink>
+      <PageLink v-if="addMember" :name="addMember.name" :fields="addMember.fields">{{ addMember.text }}</PageLink>
     </p>
     <template v-else>
       <p ref="sentenceLine" class="sentence" :style="{ minHeight: `${sentenceHeight}px` }" data-testid="trace-sentence">

@@ -26,7 +26,7 @@ const note = computed(() => {
   const { side, machines, isOutOfReach, isBehindRouter } = props.place;
   const isNarrow = !props.frame.isFolded && props.frame.width < minWidthForLongNotes;
   if (isOutOfReach) return { text: side > 0 ? 'runs, but cut off' : 'out of reach', tone: 'failed' };
-  const needy = props.frame.isFolded ? machines.filter((id) => network.findingsByNode.value.has(id)).length : 0;
+  const needy = props.frame.isFolded ? machines.filter((id) => network.problemsByNode.value.has(id)).length : 0;
   if (needy > 0) return { text: `${formatCount(needy)} ${needy === 1 ? 'needs' : 'need'} attention`, tone: 'failed' };
   if (props.hinge !== '') return { text: `${isNarrow ? '' : 'only '}via ${props.hinge}`, tone: 'warning' };
   return { text: !isBehindRouter ? '' : isNarrow ? 'router' : 'behind a router', tone: 'secondary' };

@@ -1,7 +1,7 @@
 /** Draws a node of the graph: colour for the metric, shape for the state, opacity for the age of the value. */
-import type { Finding } from '@starling/monitor/api';
 import type { Spot } from '../../domain/graph-seats.ts';
 import type { NodeState } from '../../domain/node-state.ts';
+import type { Problem } from '../../plug-in.ts';
 
 /** The colours of the style sheet. */
 export type Palette = ReturnType<typeof readPalette>;
@@ -30,7 +30,7 @@ export function readPalette() {
 export interface NodeStyle {
   readonly state: NodeState;
   /** The severity of the node's worst problem; null if the node has no problem. */
-  readonly severity: Finding['severity'] | null;
+  readonly severity: Problem['severity'] | null;
   /** Colour of the metric value; null when the value is unknown. */
   readonly fill: string | null;
   readonly isStale: boolean;
@@ -86,7 +86,7 @@ function drawRoof(ctx: CanvasRenderingContext2D, { x, y, radius }: Spot, palette
   ctx.stroke();
 }
 
-function problemColour({ states }: Palette, severity: Finding['severity']): string {
+function problemColour({ states }: Palette, severity: Problem['severity']): string {
   return severity === 'critical' ? states.failed : states.suspect;
 }
 
@@ -97,7 +97,7 @@ function drawBadge(
   y: number,
   half: number,
   palette: Palette,
-  severity: Finding['severity'],
+  severity: Problem['severity'],
 ): void {
   ctx.fillStyle = problemColour(palette, severity);
   ctx.strokeStyle = palette.background;

@@ -1,6 +1,6 @@
-import type { MonitorSnapshotMessage } from '@starling/monitor/api';
 import { afterEach, expect, it, vi } from 'vitest';
 import { computed } from 'vue';
+import type { SnapshotMessage } from '@starling/contract';
 import { meshOf } from '../../domain/mesh.ts';
 import { viewOfSnapshot } from '../../domain/network-view.ts';
 import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.ts';
@@ -35,10 +35,7 @@ it.each([
 it('a program shows the rate of its own counter by name, while the machines keep the chosen metric', async () => {
   const labels = { 'starling.mode': 'library' };
   const shopAt = (second: number) => nodeOf(1, { labels, values: {}, sampleTime: `2026-11-24T12:00:0${second}.000Z` });
-  const withOrders = <Message extends Pick<MonitorSnapshotMessage, 'records'>>(
-    message: Message,
-    orders: number,
-  ): string => {
+  const withOrders = <Message extends Pick<SnapshotMessage, 'records'>>(message: Message, orders: number): string => {
     const programs = { orders_total: { node: message.records.node.slice(-1), value: [orders] } };
     return JSON.stringify({ ...message, records: { ...message.records, programs } });
   };

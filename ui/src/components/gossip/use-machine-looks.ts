@@ -163,7 +163,7 @@ export function useMachineLooks(
       style: {
         state,
         role,
-        severity: side > 0 ? null : (network.findingsByNode.value.get(id)?.[0]?.severity ?? null),
+        severity: side > 0 ? null : (network.problemsByNode.value.get(id)?.[0]?.severity ?? null),
         fill: position === null ? null : colourAt(Math.round(position * colourSteps) / colourSteps, page.colourScheme),
         isStale: (page.isPaused ? valueSeconds : recordSeconds) > freshIntervals * view.sampleIntervalSeconds,
         isBehindRouter: !isBehindRouter && mesh().attachments.get(id)?.isBehindRouter === true,

@@ -2,39 +2,46 @@
 /** The charts of one machine, with one time range and one cursor. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { isProgram, isReplica, type MetricInfo, printable } from '@starling/contract';
-import type { Finding } from '@starling/monitor/api';
 import { formatSince, formatTimeOfDay } from '../../domain/format.ts';
 import {
   type ChartFacts,
+  type ChartMarks,
   contentOf,
   firstKnownMs,
   isEmptyFileSystem,
   type PlotContent,
 } from '../../domain/chart-content.ts';
-import type { DatedIncident } from '../../monitor/domain/logged-incidents.ts';
-import { type Chart, chartsOf, explains, metricOf } from '../../domain/machine-charts.ts';
+import type { Chart } from '../../domain/machine-charts.ts';
 import { capacityOf } from '../../domain/machine-facts.ts';
-import { type KnownNode, selectorOfNode } from '../../domain/network-view.ts';
+import type { KnownNode } from '../../domain/network-view.ts';
 import { isDown } from '../../domain/node-state.ts';
 import { chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.ts';
 import { useChartWindow } from '../../stores/chart-window.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
-import { useMachineChanges } from '../../monitor/stores/machine-changes.ts';
-import { isBeyondSamples, useMachineHistory, useMedians } from '../../stores/machine-history.ts';
+import { type HistoryWindow, isBeyondSamples, useMachineHistory, useMedians } from '../../stores/machine-history.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { NodeDetails } from '../../stores/node-detail.ts';
 import { usePage } from '../../stores/page.ts';
 import RangeBar from '../metrics/RangeBar.vue';
-import UsageCharts from '../../monitor/components/metrics/UsageCharts.vue';
 import ChangeList from './ChangeList.vue';
 import MachineChart from './MachineChart.vue';
 
-const props = defineProps<{
-  known: KnownNode;
-  details: NodeDetails;
-  findings: readonly Finding[];
-  incidents: readonly DatedIncident[];
-}>();
+/** What a further chart needs to share the time range and the cursor. */
+export interface ChartRow {
+  readonly timeWindow: HistoryWindow;
+  readonly cursorMs: number | null;
+  readonly point: (atMs: number | null) => void;
+}
+
+/** The charts that are drawn. */
+export interface DrawnCharts {
+  readonly has: (isWanted: (chart: Chart) => boolean) => boolean;
+  /** Moves the focus to the first wanted chart. */
+  readonly show: (isWanted: (chart: Chart) => boolean) => void;
+}
+
+const props = defineProps<{ known: KnownNode; details: NodeDetails; marks: ChartMarks }>();
+defineSlots<{ default?: (row: ChartRow) => unknown }>();
 const network = useNetwork();
 const page = usePage();
 const grid = useTemplateRef<HTMLElement>('grid');
@@ -49,14 +56,8 @@ const shortHistoryMs = chartRanges['15m'].ms;
 const endedMs = computed(() =>
   isDown(props.known.node.state) ? props.known.readAtMs - 1_000 * props.known.node.ageSeconds : null,
 );
-/** Returns the start of a finding and the times of the changes before it. */
-const timesOf = ({ since, changes = [] }: Finding): number[] =>
-  [...(since === null ? [] : [since]), ...changes.map(({ time }) => time)].map((time) => Date.parse(time));
 /** Chosen once, so that the charts do not change while somebody reads them. */
-const fitting = fittingRange(
-  [...props.findings.flatMap(timesOf), endedMs.value ?? pageTimeMs()],
-  page.pastMs ?? pageTimeMs(),
-);
+const fitting = fittingRange([...props.marks.timesMs, endedMs.value ?? pageTimeMs()], page.pastMs ?? pageTimeMs());
 const { range, timeWindow } = useChartWindow(fitting);
 const cursorMs = ref<number | null>(null);
 const isRunning = computed(() => endedMs.value === null);
@@ -64,46 +65,33 @@ const isRunning = computed(() => endedMs.value === null);
 const mayAsk = computed(() => (isRunning.value || isProgram(props.known.node)) && isBeyondSamples(timeWindow.value));
 
 const history = useMachineHistory(nodeId, () => timeWindow.value);
-const changes = useMachineChanges(nodeId);
 
-/** Details, findings and incidents are new objects every second. The charts are drawn again only when this changes. */
+/** The details are new objects every second. The charts are drawn again only when this changes. */
 const form = computed(() =>
-  JSON.stringify([
-    [...(props.details.newest.value?.metrics.keys() ?? [])],
-    props.findings.map(({ key, evidence }) => [key, evidence['threshold']]),
-    props.incidents.map(({ id, finding, untilMs }) => [id, finding.severity, untilMs]),
-  ]),
+  JSON.stringify([[...(props.details.newest.value?.metrics.keys() ?? [])], props.marks.form]),
 );
 const charts = shallowRef<readonly Chart[]>([]);
-const comparedLine = (chart: Chart): string | undefined => {
-  const finding = props.findings.find((one) => explains(chart, one));
-  return finding && (chart.lines.find(({ metric }) => metric === metricOf(finding)) ?? chart.lines[0])?.metric;
-};
 const medians = useMedians(
   nodeId,
   () => timeWindow.value,
-  () => charts.value.flatMap((chart) => comparedLine(chart) ?? []).slice(0, maxCompared),
+  () => charts.value.flatMap((chart) => props.marks.comparedLineOf(chart) ?? []).slice(0, maxCompared),
 );
 
 const definitions = shallowRef<ReadonlyMap<string, MetricInfo>>(new Map());
 /** Each chart as the replicated history draws it. */
 const drafts = shallowRef<readonly { chart: Chart; facts: ChartFacts; content: PlotContent }[]>([]);
 watch(
-  [form, history.answer, medians.answer, changes.answer],
+  [form, history.answer, medians.answer, () => props.marks.ticks],
   () => {
     const { value: answer } = history.answer;
     definitions.value = new Map([...(answer?.metrics ?? []), ...(props.details.newest.value?.metrics ?? [])]);
-    charts.value = chartsOf(
-      definitions.value,
-      props.findings,
-      isReplica(props.known.node) || isProgram(props.known.node),
-    );
-    const { findings, incidents } = props;
+    const { chartsOf, mark } = props.marks;
+    charts.value = chartsOf(definitions.value, isReplica(props.known.node) || isProgram(props.known.node));
     drafts.value = charts.value.flatMap((chart) => {
-      const median = medians.answer.value?.get(comparedLine(chart) ?? '');
+      const median = medians.answer.value?.get(props.marks.comparedLineOf(chart) ?? '');
       if (answer === null) return [];
       const isLive = timeWindow.value.endMs === null;
-      const facts = { ...answer, median, findings, incidents, changes: changes.answer.value ?? [], isLive };
+      const facts = { ...answer, median, mark: (content: PlotContent) => mark(content, isLive) };
       const content = contentOf(chart, facts);
       return isEmptyFileSystem(content) ? [] : { chart, facts, content };
     });
@@ -128,11 +116,10 @@ const cards = computed(() =>
     return mayHaveValues ? { chart, facts: { ...facts, period } } : [];
   }),
 );
-/** The charts of the services follow the machine's own CPU and memory. */
-const lastBeforeServices = computed(
+/** The charts of the slot follow the machine's own CPU and memory. */
+const lastBeforeSlot = computed(
   () => cards.value.findLast(({ chart }) => ['cpu', 'memory'].includes(chart.collector ?? '')) ?? cards.value.at(-1),
 );
-const selector = computed(() => selectorOfNode(network.newest.value, nodeId));
 
 /** The titles of the charts without values, by the reason. */
 const empty = computed(() => {
@@ -140,8 +127,7 @@ const empty = computed(() => {
   for (const { chart, content } of drafts.value) {
     if (cards.value.some((card) => card.chart === chart)) continue;
     // A single machine has no links to other machines.
-    if (network.isOneHost.value && chart.causes.some((cause) => ['network-loss', 'network-delay'].includes(cause)))
-      continue;
+    if (network.isOneHost.value && (chart.topic === 'loss' || chart.topic === 'round-trip')) continue;
     const reason = reasonOf(content);
     titles.set(reason, [...new Set([...(titles.get(reason) ?? []), content.chart.title])]);
   }
@@ -184,14 +170,16 @@ const timeText = computed(() => {
   return isCropped.value ? `Values begin at ${formatSince(oldestMs.value, network.nowMs.value)}` : '';
 });
 
-const cardOf = (finding: Finding): (typeof cards.value)[number] | undefined =>
-  cards.value.find(({ chart }) => explains(chart, finding));
-defineExpose({
-  has: (finding: Finding) => cardOf(finding) !== undefined,
-  show: (finding: Finding) =>
-    grid.value
-      ?.querySelector<HTMLElement>(`[data-key="${CSS.escape(cardOf(finding)?.chart.key ?? '')}"] figure`)
-      ?.focus(),
+function point(atMs: number | null): void {
+  cursorMs.value = atMs;
+}
+
+defineExpose<DrawnCharts>({
+  has: (isWanted) => cards.value.some(({ chart }) => isWanted(chart)),
+  show: (isWanted) => {
+    const key = cards.value.find(({ chart }) => isWanted(chart))?.chart.key ?? '';
+    grid.value?.querySelector<HTMLElement>(`[data-key="${CSS.escape(key)}"] figure`)?.focus();
+  },
 });
 </script>
 
@@ -207,7 +195,7 @@ defineExpose({
     <p v-else-if="history.answer.value === null" class="muted status loading">Loading ...</p>
     <ChangeList
       v-if="history.answer.value !== null"
-      :changes="changes.answer.value ?? []"
+      :changes="marks.ticks ?? []"
       :period="history.answer.value.period"
       :cursor-ms="cursorMs"
     />
@@ -224,12 +212,9 @@ defineExpose({
           :note-of="noteOf"
           @zoom="page.zoom = $event"
         />
-        <UsageCharts
-          v-if="isRunning && card === lastBeforeServices && !isProgram(known.node)"
-          v-model:cursor-ms="cursorMs"
-          :node="selector"
-          :time-window="timeWindow"
-          @zoom="page.zoom = $event"
+        <slot
+          v-if="isRunning && card === lastBeforeSlot && !isProgram(known.node)"
+          v-bind="{ timeWindow, cursorMs, point }"
         />
       </template>
     </div>

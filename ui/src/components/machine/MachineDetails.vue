@@ -1,45 +1,34 @@
 <script setup lang="ts">
-/** What follows the charts of a machine: its incidents, what it does not measure, its connection, and all its values. */
+/** What follows the charts of a machine: what it does not measure, its connection, and all its values. */
 import { computed, ref, watch } from 'vue';
 import { printable, tcpReasonTexts } from '@starling/contract';
-import { describeFinding } from '@starling/monitor/api';
 import {
   formatDateTime,
   formatMetric,
   formatRoundTrip,
-  formatSince,
   formatSpan,
   threeDigits,
   type Quantity,
 } from '../../domain/format.ts';
-import type { DatedIncident } from '../../monitor/domain/logged-incidents.ts';
 import { type KnownNode, routeLabel, sendingText } from '../../domain/network-view.ts';
 import { absenceDescriptions, absenceReason } from '../../domain/node-state.ts';
 import { markOfText } from '../../domain/proof-text.ts';
 import { useChosenProof } from '../../stores/chosen-proof.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { NodeDetails } from '../../stores/node-detail.ts';
-import IncidentLink from '../../monitor/components/incident/IncidentLink.vue';
-import SeverityIcon from '../SeverityIcon.vue';
 import FactList, { type Fact } from './FactList.vue';
-import MachineExpectations from '../../monitor/components/machine/MachineExpectations.vue';
 import MetricList from './MetricList.vue';
 
-const props = defineProps<{ known: KnownNode; details: NodeDetails; incidents: readonly DatedIncident[] }>();
+const props = defineProps<{ known: KnownNode; details: NodeDetails; setupTitle: string | undefined }>();
+const slots = defineSlots<{ past?: () => unknown; setup?: (section: { open: () => void }) => unknown }>();
 const network = useNetwork();
 const nodeId = props.known.node.id;
 const showsValues = ref(false);
-/** The section opens by itself for a missing port or mount, because it has the button that retires them. */
 const showsSetup = ref(false);
 
-const maxIncidents = 10;
-/** Newest first. Incidents that last are findings. */
-const ended = computed(() =>
-  props.incidents
-    .flatMap(({ untilMs, ...incident }) => (untilMs === null ? [] : { ...incident, ms: untilMs - incident.fromMs }))
-    .slice(-maxIncidents)
-    .reverse(),
-);
+function openSetup(): void {
+  showsSetup.value = true;
+}
 
 const unmeasured = computed(() => props.details.detail.value?.node.unmeasured ?? []);
 
@@ -109,23 +98,15 @@ const connection = computed<Fact[]>(() => {
 
 <template>
   <div class="stack details">
-    <div v-if="ended.length > 0" class="sections">
-      <section class="wide" aria-label="Past incidents">
-        <h2>Past incidents</h2>
-        <ul>
-          <li v-for="{ id, finding, fromMs, ms } in ended" :key="id">
-            <SeverityIcon :severity="finding.severity" />
-            <span class="muted">&nbsp;{{ formatSince(fromMs, network.nowMs.value) }}&nbsp;</span>
-            <IncidentLink :incident="id">{{ printable(describeFinding(finding)) }}</IncidentLink>
-            <span v-if="ms > 0" class="secondary">&nbsp;for {{ formatSpan(ms / 1_000) }}</span>
-          </li>
-        </ul>
-      </section>
+    <div v-if="slots.past" class="sections">
+      <slot name="past" />
     </div>
     <details class="values" :open="showsSetup" @toggle="showsSetup = ($event.target as HTMLDetailsElement).open">
-      <summary><strong>Ports, mounts and other details</strong></summary>
+      <summary>
+        <strong>{{ setupTitle ?? 'Details' }}</strong>
+      </summary>
       <div class="sections">
-        <MachineExpectations class="wide" :node-id="nodeId" @fault="showsSetup = true" />
+        <slot name="setup" :open="openSetup" />
         <section v-if="unmeasured.length > 0" aria-label="Not measured">
           <h2>Not measured</h2>
           <ul>
@@ -166,9 +147,6 @@ const connection = computed<Fact[]>(() => {
 }
 .sections > * {
   padding: 0 13px;
-}
-.wide {
-  grid-column: 1 / -1;
 }
 .sections :deep(h2) {
   margin: 4px 0;

@@ -1,37 +1,35 @@
 <script setup lang="ts">
 /** The page "Metrics": one chart of any metric. The address of the page holds everything that the user has chosen. */
-import { computed, defineAsyncComponent, onMounted, ref, shallowRef, useTemplateRef } from 'vue';
-import { isAgeOfTimestamp, printable, type SeriesResponse } from '@starling/contract';
-import type { AlertPreview } from '../../monitor/domain/alert-preview.ts';
-import { changesOfChart, siteOfChart, ticksOf } from '../../monitor/domain/chart-changes.ts';
+import { computed, onMounted } from 'vue';
+import { printable, type SeriesResponse } from '@starling/contract';
 import type { PlotTick } from '../../domain/chart-content.ts';
-import type { AlertDraft } from '../../monitor/domain/rule-form.ts';
-import {
-  addressOfQuestion,
-  checkDuration,
-  questionOfAddress,
-  serviceCpu,
-  serviceMemory,
-} from '../../domain/series-question.ts';
-import { useRecentChanges } from '../../monitor/stores/changes.ts';
+import { addressOfQuestion, questionOfAddress, type SeriesQuestion } from '../../domain/series-question.ts';
+import type { Period } from '../../domain/view-history.ts';
 import { useChartWindow } from '../../stores/chart-window.ts';
-import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import { useMetricList } from '../../stores/series.ts';
-import { useServicePast } from '../../monitor/stores/service-past.ts';
 import ChartActions from './ChartActions.vue';
 import MetricLink from './MetricLink.vue';
 import QuestionMenus from './QuestionMenus.vue';
 import RangeBar from './RangeBar.vue';
 import SeriesChart from './SeriesChart.vue';
 
-const AlertMe = defineAsyncComponent(() => import('../../monitor/components/metrics/AlertMe.vue'));
+const props = defineProps<{
+  /** Further common metrics with the titles of their buttons, which come first. */
+  shortcutTitles?: Readonly<Record<string, string>>;
+  ticksOf?: (response: SeriesResponse) => readonly PlotTick[];
+  threshold?: number | null | undefined;
+  spans?: readonly Period[] | undefined;
+}>();
+defineSlots<{
+  /** Precedes the buttons of the chart. */
+  actions?: (chart: { question: SeriesQuestion; response: SeriesResponse; period: Period }) => unknown;
+  below?: () => unknown;
+}>();
 
 const machineCpu = 'system.cpu.utilization';
-const shortcutTitles: Readonly<Record<string, string>> = {
-  [serviceCpu]: 'CPU of services',
-  [serviceMemory]: 'Memory of services',
-  [checkDuration]: 'Response time',
+const titles: Readonly<Record<string, string>> = {
+  ...props.shortcutTitles,
   [machineCpu]: 'CPU of machines',
   'system.memory.utilization': 'Memory of machines',
   'system.filesystem.utilization': 'Disks',
@@ -40,18 +38,12 @@ const shortcutTitles: Readonly<Record<string, string>> = {
 const page = usePage();
 const list = useMetricList(() => '');
 const { range, timeWindow } = useChartWindow('1h');
-const changes = useRecentChanges(() => timeWindow.value);
-const network = useNetwork();
-const alertPlace = useTemplateRef('alertPlace');
-const wantsAlert = ref(false);
-const alertDraft = shallowRef<AlertDraft | null>(null);
-const preview = shallowRef<AlertPreview | null>(null);
 
 const metrics = computed(() => list.answer.value?.metrics ?? []);
 const shortcuts = computed(() =>
-  Object.keys(shortcutTitles).filter((shortcut) => metrics.value.some(({ name }) => name === shortcut)),
+  Object.keys(titles).filter((shortcut) => metrics.value.some(({ name }) => name === shortcut)),
 );
-/** Null until the list tells whether any machine measures its services. */
+/** Null until the list tells which of the common metrics the machines measure. */
 const question = computed(() => {
   const isListed = list.answer.value !== null || list.error.value !== null;
   const metric = page.metric ?? (isListed ? (shortcuts.value[0] ?? machineCpu) : null);
@@ -61,17 +53,8 @@ const title = computed(() => {
   const name = question.value?.metric ?? '';
   return printable(metrics.value.find((metric) => metric.name === name)?.title ?? name);
 });
-/** A rule on the age of a Unix time needs the field `measure`, which the form cannot write. */
-const isAge = computed(() => isAgeOfTimestamp(question.value?.metric ?? ''));
 
-const site = (): string | null => question.value && siteOfChart(question.value);
-const pastOfSite = useServicePast(site, () => timeWindow.value).answer;
-
-function ticksOfChart(response: SeriesResponse): PlotTick[] {
-  if (question.value === null) return [];
-  const marked = site() === null ? changesOfChart(changes.value, question.value, response) : pastOfSite.value?.changes;
-  return ticksOf(marked ?? [], network.isOneHost.value);
-}
+defineExpose({ question });
 
 onMounted(() => scrollTo(0, 0));
 </script>
@@ -86,7 +69,7 @@ onMounted(() => scrollTo(0, 0));
         class="button"
         :address="{ metric, on: page.chart.on }"
         :aria-current="metric === question?.metric ? 'true' : undefined"
-        >{{ shortcutTitles[metric] }}</MetricLink
+        >{{ titles[metric] }}</MetricLink
       >
     </nav>
     <p v-if="question === null" class="muted">Asking the machines ...</p>
@@ -95,9 +78,9 @@ onMounted(() => scrollTo(0, 0));
       :title="title"
       :question="question"
       :time-window="timeWindow"
-      :ticks-of="ticksOfChart"
-      :threshold="preview?.threshold"
-      :spans="preview?.spans"
+      :ticks-of="ticksOf"
+      :threshold="threshold"
+      :spans="spans"
       is-large
       @zoom="page.zoom = $event"
     >
@@ -111,30 +94,11 @@ onMounted(() => scrollTo(0, 0));
         <RangeBar :range="range" />
       </template>
       <template #actions="{ question: asked, response, period }">
-        <button
-          v-if="!isAge"
-          type="button"
-          class="button"
-          :aria-expanded="wantsAlert"
-          @click="wantsAlert = !wantsAlert"
-        >
-          Alert me…
-        </button>
-        <Teleport v-if="wantsAlert && alertPlace && !isAge" :to="alertPlace">
-          <AlertMe
-            v-model:draft="alertDraft"
-            :question="asked"
-            :response="response"
-            :period="period"
-            :is-live="timeWindow.endMs === null"
-            @preview="preview = $event"
-            @close="wantsAlert = false"
-          />
-        </Teleport>
+        <slot name="actions" :question="asked" :response="response" :period="period" />
         <ChartActions :response="response" :period="period" />
       </template>
     </SeriesChart>
-    <div v-show="wantsAlert" ref="alertPlace" />
+    <slot name="below" />
     <p v-if="list.error.value !== null" role="alert" class="failed">
       The list of metrics is not up to date. {{ list.error.value }}
     </p>

@@ -2,17 +2,19 @@
 /** Acknowledges an incident with one press. The same button then withdraws the acknowledgement, and so keeps the focus. */
 import { describeAcknowledgement, type Finding } from '@starling/monitor/api';
 import { computed, defineAsyncComponent, ref } from 'vue';
-import { acknowledge, withdrawAcknowledgement } from '../../api/rest.ts';
+import { acknowledge, withdrawAcknowledgement } from '../api/rest.ts';
 import { useAction } from '../../stores/action.ts';
 import { usePage } from '../../stores/page.ts';
+import { useMonitorPage } from '../stores/page.ts';
 
 const AcknowledgeDialog = defineAsyncComponent(() => import('./AcknowledgeDialog.vue'));
 
 const props = defineProps<{ causes: readonly Finding[] }>();
 const page = usePage();
+const monitorPage = useMonitorPage();
 const open = computed(() => props.causes.filter(({ acknowledged }) => acknowledged === undefined));
 /** The button of a message opens the dialog at once. A link alone never acknowledges anything. */
-const isAsking = ref(page.action === 'acknowledge' && open.value.length > 0);
+const isAsking = ref(monitorPage.action === 'acknowledge' && open.value.length > 0);
 const acknowledged = computed(() => (open.value.length === 0 ? props.causes[0]?.acknowledged : undefined));
 const { run, error } = useAction();
 
@@ -23,7 +25,7 @@ async function toggle(): Promise<void> {
 
 function close(): void {
   isAsking.value = false;
-  page.action = null;
+  monitorPage.action = null;
 }
 </script>
 

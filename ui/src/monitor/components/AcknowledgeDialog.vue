@@ -2,7 +2,7 @@
 /** Offers fields for a name and a comment, and then acknowledges the incidents. */
 import { printable } from '@starling/contract';
 import { describeFinding, type Finding, maxSilenceTextBytes } from '@starling/monitor/api';
-import { acknowledge } from '../../api/rest.ts';
+import { acknowledge } from '../api/rest.ts';
 import { useEditedValue } from '../stores/edited-value.ts';
 import { usePage } from '../../stores/page.ts';
 import ConflictChoice from './ConflictChoice.vue';

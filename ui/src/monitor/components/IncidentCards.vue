@@ -16,8 +16,9 @@ import { formatCount, formatSince } from '../../domain/format.ts';
 import { incidentIdOfFinding } from '../domain/logged-incidents.ts';
 import { nameOf } from '../../domain/network-view.ts';
 import { plainRowsOf } from '../domain/plain-words.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from '../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
+import { useMonitorPage } from '../stores/page.ts';
 import AcknowledgeButton from './AcknowledgeButton.vue';
 import IncidentLink from './incident/IncidentLink.vue';
 import RowLines from './incident/RowLines.vue';
@@ -29,8 +30,9 @@ import SilenceNote from './SilenceNote.vue';
 const QuietNote = defineAsyncComponent(() => import('./QuietNote.vue'));
 
 const props = defineProps<{ graph: Graph }>();
-const network = useNetwork();
+const network = useMonitorNetwork();
 const page = usePage();
+const monitorPage = useMonitorPage();
 const opened = ref<string | null>(null);
 /** Thousands of names help nobody; the table has them all. */
 const maxNames = 200;
@@ -111,7 +113,7 @@ function isAcknowledgeable({ severity, findings = [] }: AttentionItem): boolean 
 function open(item: AttentionItem): void {
   const [first, ...others] = item.nodes;
   const service = serviceOf(item);
-  if (service !== undefined) page.showIncident(incidentIdOfFinding(service, network.view.value));
+  if (service !== undefined) monitorPage.showIncident(incidentIdOfFinding(service, network.view.value));
   else if (first !== undefined && others.length === 0) page.node = first.id;
   else opened.value = opened.value === item.key ? null : item.key;
 }

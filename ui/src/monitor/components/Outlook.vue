@@ -9,7 +9,7 @@ import { type KnownNode, nameOf, readingsOf } from '../../domain/network-view.ts
 import { maxOverviewNodes, mountpointOf } from '../../domain/vitals.ts';
 import { useRecentChanges } from '../stores/changes.ts';
 import { useIncidentList } from '../stores/incidents.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from '../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import { usePoll } from '../../stores/poll.ts';
 import ChangeRows from './ChangeRows.vue';
@@ -20,7 +20,7 @@ const maxRows = 4;
 /** A disk or a memory with more room than this, and a certificate with more time, are not worth a line. */
 const minShare = 0.8;
 const maxCertificateSeconds = 30 * 86_400;
-const network = useNetwork();
+const network = useMonitorNetwork();
 const page = usePage();
 const incidents = useIncidentList(10 * 60_000).answer;
 const allChanges = useRecentChanges();

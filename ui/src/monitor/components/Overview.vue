@@ -4,29 +4,31 @@ import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
 import { compareNumerically, printable } from '@starling/contract';
 import { allWorkloadsOf } from '@starling/monitor/api';
 import { dependencyMapOf } from '../domain/dependency-map.ts';
-import { hasWords } from '../domain/incident-text.ts';
 import { graphOfNamespace, isCheckOfNamespace } from '../domain/namespace-view.ts';
 import { nameOf } from '../../domain/network-view.ts';
 import { labelOf } from '../../domain/node-groups.ts';
 import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
+import { hasWords } from '../../domain/search-words.ts';
 import { pageOfRow, type ServiceRow } from '../domain/service-rows.ts';
 import { maxOverviewNodes } from '../../domain/vitals.ts';
 import { useChecks } from '../stores/checks.ts';
 import { emptyGraph, useGraph } from '../stores/graph.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from '../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
+import { useMonitorPage } from '../stores/page.ts';
 import { useServices } from '../stores/services.ts';
 import { steadyComputed } from '../../stores/steady.ts';
 import { useWorkloads } from '../stores/workloads.ts';
 import ChoiceMenu from '../../components/ChoiceMenu.vue';
 import LiveGossip from '../../components/gossip/LiveGossip.vue';
 import GapsPanel from './GapsPanel.vue';
-import Headline from '../../components/Headline.vue';
+import FindingsHeadline from './FindingsHeadline.vue';
 import IncidentCards from './IncidentCards.vue';
 import MachinesPanel from '../../components/MachinesPanel.vue';
 import DependencyPicture from './service/DependencyPicture.vue';
 import ServiceList from './service/ServiceList.vue';
 import MessagesPanel from './settings/MessagesPanel.vue';
+import OverviewLayout from '../../components/OverviewLayout.vue';
 
 const Outlook = defineAsyncComponent(() => import('./Outlook.vue'));
 const PastUsage = defineAsyncComponent(() => import('./metrics/PastUsage.vue'));
@@ -34,7 +36,8 @@ const SearchResults = defineAsyncComponent(() => import('./SearchResults.vue'));
 const TenPodsPanel = defineAsyncComponent(() => import('./TenPodsPanel.vue'));
 
 const page = usePage();
-const network = useNetwork();
+const monitorPage = useMonitorPage();
+const network = useMonitorNetwork();
 const services = useServices();
 const isSearching = computed(() => page.search.trim() !== '');
 /** A list that is too long for one answer is searched by the node, for the first word. */
@@ -44,7 +47,7 @@ const found = useServices(() =>
 const checksAnswer = useChecks().answer;
 const wholeGraph = useGraph();
 const workloads = useWorkloads().answer;
-const root = useTemplateRef('root');
+const layout = useTemplateRef('layout');
 const machinesPanel = useTemplateRef('machinesPanel');
 const isSmall = computed(() => (network.view.value?.nodes.size ?? 0) <= maxOverviewNodes);
 
@@ -65,7 +68,9 @@ const machines = steadyComputed(() => {
 const findings = steadyComputed(() => network.chosenFindings.value);
 const checks = computed(() => checksAnswer.value?.checks ?? []);
 const graph = computed(() => wholeGraph.value ?? emptyGraph);
-const namespaceGraph = computed(() => page.namespace && graphOfNamespace(graph.value, page.namespace, findings.value));
+const namespaceGraph = computed(
+  () => monitorPage.namespace && graphOfNamespace(graph.value, monitorPage.namespace, findings.value),
+);
 const map = computed(() => {
   const sites = checks.value.flatMap(({ name, entrance }) => (entrance ? name : []));
   return dependencyMapOf(new ServiceGraph(namespaceGraph.value || graph.value, sites), machines.value, findings.value);
@@ -80,10 +85,10 @@ const namespaces = steadyComputed(() => {
 });
 
 function isInNamespace({ id, check }: ServiceRow): boolean {
-  if (page.namespace === null || !namespaceGraph.value) return true;
-  if (check === undefined) return id.startsWith(`workload//${page.namespace}/`);
+  if (monitorPage.namespace === null || !namespaceGraph.value) return true;
+  if (check === undefined) return id.startsWith(`workload//${monitorPage.namespace}/`);
   const details = checks.value.find(({ name }) => name === check.name);
-  return details !== undefined && isCheckOfNamespace(details, page.namespace, namespaceGraph.value);
+  return details !== undefined && isCheckOfNamespace(details, monitorPage.namespace, namespaceGraph.value);
 }
 
 const chosenRows = computed(() => services.rows.value.filter(isInNamespace));
@@ -110,52 +115,33 @@ const isPictureFirst = computed(
   () => !isSearching.value && network.attention.value.some(({ severity }) => severity !== 'info'),
 );
 
-/** Moves the focus through the links of the matches, and from the last link to the list of machines. */
-function moveFocus(step: 1 | -1): void {
-  const links = isSearching.value ? [...(root.value?.querySelectorAll<HTMLElement>('a[data-match]') ?? [])] : [];
-  const next = links[links.findIndex((link) => link === document.activeElement) + step];
-  if (next !== undefined) next.focus();
-  else if (step === 1) machinesPanel.value?.focus();
-}
-
-function onArrow(event: KeyboardEvent, step: 1 | -1): void {
-  if (!isSearching.value || !(event.target as HTMLElement).matches('a[data-match]')) return;
-  event.preventDefault();
-  moveFocus(step);
-}
-
 defineExpose({
-  focusList: (): void =>
-    isSearching.value && network.matches.value.size > 0 && namedRow.value === undefined
-      ? machinesPanel.value?.focus()
-      : moveFocus(1),
-  /** Opens the first service of that name, or else the first machine, or else the first of the other matches. */
+  focusList: (): void => layout.value?.focusList(namedRow.value !== undefined),
+  /** Opens the first service of that name, or else the first of the other matches. */
   openFirstMatch: (): void => {
-    const [machine] = network.matches.value;
-    if (namedRow.value !== undefined) page.showService(pageOfRow(namedRow.value));
-    else if (machine !== undefined) page.node = machine;
-    else root.value?.querySelector<HTMLElement>('a[data-match]')?.click();
+    if (namedRow.value === undefined) layout.value?.openFirstMatch();
+    else monitorPage.showService(pageOfRow(namedRow.value));
   },
 });
 </script>
 
 <template>
-  <div ref="root" class="overview" @keydown.down="onArrow($event, 1)" @keydown.up="onArrow($event, -1)">
-    <section class="stack status" aria-label="State of the network">
+  <OverviewLayout ref="layout" @focus-machines="machinesPanel?.focus()">
+    <template #status>
       <ChoiceMenu
         v-if="namespaces.length > 0"
         label="Choose a namespace"
         title="Show the namespace"
         :choices="[{ value: '*', text: 'all' }, ...namespaces]"
-        :selected="page.namespace ?? '*'"
-        @choose="(name) => page.showNamespace(name === '*' ? null : name)"
+        :selected="monitorPage.namespace ?? '*'"
+        @choose="(name) => monitorPage.showNamespace(name === '*' ? null : name)"
       >
-        <span class="secondary">namespace</span> <span class="truncate">{{ page.namespace ?? 'all' }}</span>
+        <span class="secondary">namespace</span> <span class="truncate">{{ monitorPage.namespace ?? 'all' }}</span>
       </ChoiceMenu>
-      <Headline :workload-count="workloadCount" />
+      <FindingsHeadline :workload-count="workloadCount" />
       <IncidentCards v-if="!isSearching" :graph="graph" />
-    </section>
-    <div class="stack column">
+    </template>
+    <template #main>
       <MachinesPanel v-if="areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <PastUsage v-if="page.pastMs !== null" />
       <DependencyPicture v-if="isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
@@ -167,49 +153,18 @@ defineExpose({
       />
       <SearchResults v-if="page.search !== ''" />
       <DependencyPicture v-if="!isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
-    </div>
-    <div class="stack column">
+    </template>
+    <template #side>
       <template v-if="!isSearching">
         <LiveGossip v-if="machines.length > 1" />
         <TenPodsPanel v-else-if="network.isOneHost.value && network.newest.value?.asOf.cutOffSince === undefined" />
       </template>
       <MachinesPanel v-if="!areMachinesWide" ref="machinesPanel" :form="machinesForm" />
-      <template v-if="page.pastMs === null && page.search === '' && page.namespace === null">
+      <template v-if="page.pastMs === null && page.search === '' && monitorPage.namespace === null">
         <MessagesPanel />
         <GapsPanel />
         <Outlook :checks="checks" />
       </template>
-    </div>
-  </div>
+    </template>
+  </OverviewLayout>
 </template>
-
-<style scoped>
-.overview {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr) clamp(360px, 32%, 520px);
-  align-items: start;
-  gap: 12px;
-  width: 100%;
-  max-width: 1800px;
-  margin: 0 auto;
-  padding: 12px 16px;
-}
-.status {
-  position: relative;
-  grid-column: 1 / -1;
-  gap: 8px;
-}
-.status > :deep(.trigger) {
-  justify-self: start;
-}
-@media (max-width: 900px) {
-  .overview {
-    grid-template-columns: minmax(0, 1fr);
-    gap: 8px;
-    padding: 8px;
-  }
-  .column {
-    gap: 8px;
-  }
-}
-</style>

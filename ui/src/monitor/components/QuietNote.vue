@@ -2,10 +2,10 @@
 /** Says why findings send no message. Shows nothing if one of the findings or of their victims alerts. */
 import { explainQuiet, type Finding } from '@starling/monitor/api';
 import { computed } from 'vue';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from '../stores/network.ts';
 
 const props = defineProps<{ findings: readonly Finding[] }>();
-const network = useNetwork();
+const network = useMonitorNetwork();
 
 const reasons = computed(() => {
   const ofCauses = explainQuiet(props.findings);

@@ -1,42 +1,22 @@
 <script setup lang="ts">
 /** The metrics and the incidents that match the search. The lists of services and machines show their own matches. */
 import { computed, ref } from 'vue';
-import { printable } from '@starling/contract';
-import { refDebounced } from '@vueuse/core';
 import { formatCount } from '../../domain/format.ts';
-import { hasWords, wordsOfIncident } from '../domain/incident-text.ts';
-import { addressOfQuestion, questionOfMatch } from '../../domain/series-question.ts';
+import { wordsOfIncident } from '../domain/incident-text.ts';
+import { hasWords } from '../../domain/search-words.ts';
 import { useIncidentList } from '../stores/incidents.ts';
 import { usePage } from '../../stores/page.ts';
-import { useMetricList } from '../../stores/series.ts';
 import IncidentRows from './incident/IncidentRows.vue';
-import MetricLink from '../../components/metrics/MetricLink.vue';
+import MatchingMetrics from '../../components/MatchingMetrics.vue';
 
 const firstIncidents = 5;
 const moreIncidents = 50;
-const maxMetrics = 8;
 const page = usePage();
 const incidentLimit = ref(firstIncidents);
 const { answer } = useIncidentList();
-/** Each search for metrics asks all machines, so it waits until the user stops typing. */
-const words = refDebounced(
-  computed(() => page.search.trim()),
-  400,
-);
-const isSettled = computed(() => words.value === page.search.trim() && words.value.length > 1);
-const list = useMetricList(() => (isSettled.value ? words.value : null));
 
 const incidents = computed(() =>
   (answer.value?.incidents ?? []).filter((incident) => hasWords(wordsOfIncident(incident), page.search)),
-);
-const metrics = computed(() =>
-  (list.answer.value?.metrics ?? []).map((metric) => ({
-    name: metric.name,
-    title: printable(metric.title),
-    address: addressOfQuestion(questionOfMatch(metric, words.value)),
-    labels: printable(metric.labels.flatMap(({ values }) => (values.length <= 3 ? values : [])).join(', ')),
-    machines: `${formatCount(metric.machines)} ${metric.machines === 1 ? 'machine' : 'machines'}`,
-  })),
 );
 </script>
 
@@ -49,19 +29,5 @@ const metrics = computed(() =>
       <button type="button" class="link" @click="incidentLimit += moreIncidents">Show more</button>
     </p>
   </section>
-  <section v-if="metrics.length > 0" class="panel padded" data-testid="matching-metrics">
-    <h2>Matching metrics</h2>
-    <ul class="entries">
-      <li v-for="{ name, title, address, labels, machines } in metrics.slice(0, maxMetrics)" :key="name">
-        <span class="what"
-          ><MetricLink data-match :address="address">{{ title }}</MetricLink>
-          <span class="secondary">&nbsp;{{ labels }}</span></span
-        >
-        <span class="secondary">{{ machines }}</span>
-      </li>
-      <li v-if="metrics.length > maxMetrics" class="secondary">
-        {{ formatCount(metrics.length - maxMetrics) }} more match. Add a word to the search.
-      </li>
-    </ul>
-  </section>
+  <MatchingMetrics />
 </template>

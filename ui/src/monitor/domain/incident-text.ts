@@ -27,14 +27,6 @@ export function wordsOfIncident({ id, title, cause, victims }: WholeIncident): s
   return [id, title, cause.finding.cause, ...members].join(' ');
 }
 
-export function hasWords(text: string, search: string): boolean {
-  const lower = text.toLowerCase();
-  return search
-    .toLowerCase()
-    .split(/\s+/)
-    .every((word) => lower.includes(word));
-}
-
 /** Returns a window that also shows how the machine was before and after. `endMs` is null if the window reaches now. */
 export function chartWindowOf(
   fromMs: number,

@@ -21,7 +21,7 @@ export function plotOf(chart: ReportChart, offsetMs: number, band: PlotBand, tic
   const period = { fromMs: fromMs + stepMs * firstStep, toMs: fromMs + stepMs * values.length };
   const isShare = isRatio(name, unit);
   return {
-    chart: { key: metric, title, name, unit, minTop: isShare ? 1 : 0.01, isShare, lines: [], causes: [] },
+    chart: { key: metric, title, name, unit, minTop: isShare ? 1 : 0.01, isShare, lines: [] },
     period,
     timesMs: values.map((_, i) => fromMs + (i + 0.5) * stepMs),
     lines: [

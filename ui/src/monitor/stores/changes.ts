@@ -2,7 +2,7 @@
 import { computed, type ComputedRef } from 'vue';
 import { dayMs } from '@starling/contract';
 import type { Change } from '@starling/monitor/api';
-import { fetchRecentChanges } from '../../api/rest.ts';
+import { fetchRecentChanges } from '../api/rest.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
 import type { HistoryWindow } from '../../stores/machine-history.ts';
 import { usePage } from '../../stores/page.ts';

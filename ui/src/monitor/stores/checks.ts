@@ -1,8 +1,8 @@
 /** The checks of the network, including the built-in checks of Kubernetes. */
 import type { ChecksResponse, Finding } from '@starling/monitor/api';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { fetchChecks } from '../../api/rest.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { fetchChecks } from '../api/rest.ts';
+import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
 import { type Poll, usePoll } from '../../stores/poll.ts';
 
@@ -14,7 +14,7 @@ export function isAboutService({ cause, evidence }: Finding): boolean {
 
 /** The answer is null for the past, and for a node with telemetry only. */
 export function useChecks(): Poll<ChecksResponse | null> {
-  const network = useNetwork();
+  const network = useMonitorNetwork();
   const page = usePage();
   const serviceFindings = (): string =>
     network.presentFindings.value

@@ -1,9 +1,9 @@
 /** The graph of what needs what. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchGraph } from '../../api/rest.ts';
 import type { Graph } from '@starling/monitor/core/causes/service-graph';
+import { fetchGraph } from '../api/rest.ts';
 import { maxOverviewNodes } from '../../domain/vitals.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
 import { usePoll } from '../../stores/poll.ts';
 
@@ -14,7 +14,7 @@ export const emptyGraph: Graph = { subjects: [], edges: [] };
  * @param node limits the graph to what this machine needs, and to what needs this machine
  */
 export function useGraph(node?: string): ComputedRef<Graph | null> {
-  const network = useNetwork();
+  const network = useMonitorNetwork();
   const page = usePage();
   const isSmall = (): boolean => (network.view.value?.nodes.size ?? 0) <= maxOverviewNodes;
   // The graph of a large fleet is a large answer, so only a new cause repeats the request there.

@@ -1,10 +1,11 @@
 /** The incidents of the node whose view is shown. */
 import { compileValidator } from '@starling/contract';
 import { type IncidentsResponse, monitorRoutes, type WholeIncidentsResponse } from '@starling/monitor/api';
-import { fetchWholeIncidents, GatewayApiError } from '../../api/rest.ts';
+import { GatewayApiError } from '../../api/rest.ts';
+import { fetchWholeIncidents } from '../api/rest.ts';
 import { pageTimeOf } from '../../domain/timeline.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
 import { type Poll, usePoll } from '../../stores/poll.ts';
 
@@ -17,7 +18,7 @@ const listIntervalMs = 60_000;
 const isList = compileValidator(monitorRoutes.listWholeIncidents.response);
 
 export function useIncidentList(intervalMs = listIntervalMs): Poll<Dated<WholeIncidentsResponse>> {
-  const network = useNetwork();
+  const network = useMonitorNetwork();
   const page = usePage();
   return usePoll({
     // A finding that begins or ends changes the list.

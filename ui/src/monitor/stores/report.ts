@@ -2,9 +2,10 @@
 import { compileValidator } from '@starling/contract';
 import { type Finding, type IncidentInfo, type IncidentReportResponse, monitorRoutes } from '@starling/monitor/api';
 import { ref } from 'vue';
-import { fetchIncident, fetchIncidentReport, GatewayApiError, isNotFound } from '../../api/rest.ts';
+import { GatewayApiError, isNotFound } from '../../api/rest.ts';
+import { fetchIncident, fetchIncidentReport } from '../api/rest.ts';
 import { type Dated, dated } from './incidents.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
 import { type Poll, usePoll } from '../../stores/poll.ts';
 
@@ -20,7 +21,7 @@ const isReport = compileValidator(monitorRoutes.getIncidentReport.response);
 
 export function useReport(id: string): Poll<ShownReport> & { readonly refresh: () => void } {
   const page = usePage();
-  const network = useNetwork();
+  const network = useMonitorNetwork();
   const refreshes = ref(0);
   const poll = usePoll<ShownReport>({
     // An acknowledgement should appear in the report at once.

@@ -1,6 +1,6 @@
 /** The changes and the series that the node has selected for one service. */
 import type { ServicePast } from '@starling/monitor/api';
-import { fetchServicePast } from '../../api/rest.ts';
+import { fetchServicePast } from '../api/rest.ts';
 import { sinceOf } from './changes.ts';
 import type { HistoryWindow } from '../../stores/machine-history.ts';
 import { usePage } from '../../stores/page.ts';

@@ -6,7 +6,7 @@ import { type ServiceRow, serviceRowOf } from '../domain/service-rows.ts';
 import { pageTimeOf } from '../../domain/timeline.ts';
 import { maxOverviewNodes } from '../../domain/vitals.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
 import { usePoll } from '../../stores/poll.ts';
 
@@ -29,7 +29,7 @@ const path: (typeof monitorRoutes)['listServices']['path'] = '/v1/services/statu
 
 /** @param selection returns null while no list is wanted */
 export function useServices(selection: () => Selection | null = () => ({})): Services {
-  const network = useNetwork();
+  const network = useMonitorNetwork();
   const page = usePage();
   const isSmall = (): boolean => (network.newest.value?.nodes.size ?? 0) <= maxOverviewNodes;
   // A new finding repeats the request at once, so that the list does not contradict the headline.

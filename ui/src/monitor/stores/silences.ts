@@ -1,7 +1,8 @@
 /** The silences of the network. A change by this page shows at once in each list. */
 import type { SilencesResponse } from '@starling/monitor/api';
 import { type Ref, ref } from 'vue';
-import { addSilence, cancelSilence, fetchSilences, type GatewayApiError } from '../../api/rest.ts';
+import type { GatewayApiError } from '../../api/rest.ts';
+import { addSilence, cancelSilence, fetchSilences } from '../api/rest.ts';
 import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import { usePoll } from '../../stores/poll.ts';

@@ -3,7 +3,7 @@ import { computed, type ComputedRef } from 'vue';
 import { compileValidator, readSpan } from '@starling/contract';
 import { monitorRoutes, type SummaryResponse } from '@starling/monitor/api';
 import { GatewayApiError, request, urlOf } from '../../api/rest.ts';
-import { useNetwork } from '../../stores/network.ts';
+import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
 import { usePoll } from '../../stores/poll.ts';
 
@@ -18,7 +18,7 @@ export interface ShownSummary {
 }
 
 export function useSummary(wordsOf: () => string): ShownSummary {
-  const network = useNetwork();
+  const network = useMonitorNetwork();
   const page = usePage();
   const typingError = computed(() => {
     const span = readSpan(wordsOf(), Date.now());

@@ -1,6 +1,6 @@
 /** The workloads of the Kubernetes cluster in which the shown node runs. */
 import type { PodsResponse, WorkloadsResponse } from '@starling/monitor/api';
-import { fetchPods, fetchWorkloads } from '../../api/rest.ts';
+import { fetchPods, fetchWorkloads } from '../api/rest.ts';
 import { usePage } from '../../stores/page.ts';
 import { type Poll, usePoll } from '../../stores/poll.ts';
 

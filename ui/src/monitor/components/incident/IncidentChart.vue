@@ -2,14 +2,14 @@
 /** The charts that explain an incident of one machine, with the incident as a band. */
 import { computed, ref } from 'vue';
 import { contentOf, firstKnownMs, type PlotContent, type PlotTick } from '../../../domain/chart-content.ts';
+import { chartsForFindings, explains, withFindings } from '../../domain/chart-findings.ts';
 import { formatSince } from '../../../domain/format.ts';
 import { chartWindowOf } from '../../domain/incident-text.ts';
 import type { DatedIncident } from '../../domain/logged-incidents.ts';
-import { chartsOf, explains } from '../../../domain/machine-charts.ts';
 import { peakMsOf } from '../../domain/report-charts.ts';
 import { pageTimeMs } from '../../../stores/clock.ts';
 import { useMachineHistory } from '../../../stores/machine-history.ts';
-import { useNetwork } from '../../../stores/network.ts';
+import { useMonitorNetwork } from '../../stores/network.ts';
 import MachineChart from '../../../components/machine/MachineChart.vue';
 
 /** The component is created anew when the incident ends. */
@@ -18,7 +18,7 @@ const props = defineProps<{
   node: { readonly id: string; readonly name: string };
   ticks: readonly PlotTick[];
 }>();
-const network = useNetwork();
+const network = useMonitorNetwork();
 
 /** If no chart explains the incident, as for an absence, these many charts show the state of the machine. */
 const generalCharts = 2;
@@ -39,20 +39,18 @@ const cards = computed(() => {
   const { value: answer } = history.answer;
   if (answer === null) return [];
   const { finding, untilMs } = props.incident;
-  const facts = {
-    ...answer,
-    median: undefined,
+  const charts = chartsForFindings(answer.metrics, [finding]);
+  const explaining = charts.filter((chart) => explains(chart, finding));
+  const marked = {
     // A forecast needs the present value, and the incident has the worst value.
     findings: [untilMs === null ? (present.value ?? finding) : finding],
     incidents: [props.incident],
     changes: props.ticks,
     isLive: untilMs === null && present.value !== undefined,
+    isGeneral: explaining.length === 0,
   };
-  const charts = chartsOf(answer.metrics, [finding]);
-  const explaining = charts.filter((chart) => explains(chart, finding));
-  // A chart has a band for the causes that it lists.
-  const general = charts.slice(0, generalCharts).map((chart) => ({ ...chart, causes: [finding.cause] }));
-  return (explaining.length > 0 ? explaining : general)
+  const facts = { ...answer, median: undefined, mark: (content: PlotContent) => withFindings(content, marked) };
+  return (marked.isGeneral ? charts.slice(0, generalCharts) : explaining)
     .filter((chart) => Number.isFinite(firstKnownMs(contentOf(chart, facts))))
     .map((chart) => ({ chart, facts, definitions: answer.metrics }));
 });

@@ -2,11 +2,13 @@
 /** The frame of the pages of incidents and services: the way back, the heading, and the state of the request. */
 import { onMounted, useTemplateRef } from 'vue';
 import { usePage } from '../../../stores/page.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 import IncidentLink from './IncidentLink.vue';
 
 /** A report has a large heading on a line of its own, and the slot `summary` below the heading. */
 defineProps<{ title: string; error: string | null; isLoading: boolean; isReport?: boolean }>();
 const page = usePage();
+const monitorPage = useMonitorPage();
 const heading = useTemplateRef<HTMLElement>('heading');
 
 onMounted(() => {
@@ -20,7 +22,7 @@ onMounted(() => {
     <header class="padded head" :class="{ report: isReport }">
       <a :href="page.addressOf(null)" @click.exact.prevent="page.node = null">Overview</a>
       <span class="muted" aria-hidden="true">/</span>
-      <template v-if="page.incident !== 'all' && page.incident !== null">
+      <template v-if="monitorPage.incident !== 'all' && monitorPage.incident !== null">
         <IncidentLink incident="all">Incidents</IncidentLink>
         <span v-if="!isReport" class="muted" aria-hidden="true">/</span>
       </template>

@@ -1,11 +1,13 @@
 <script setup lang="ts">
 /** A link to the page of an incident, or with `all` to the list of incidents. */
-import { usePage } from '../../../stores/page.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 
 defineProps<{ incident: string }>();
-const page = usePage();
+const monitorPage = useMonitorPage();
 </script>
 
 <template>
-  <a :href="page.addressOfIncident(incident)" @click.exact.prevent="page.showIncident(incident)"><slot /></a>
+  <a :href="monitorPage.addressOfIncident(incident)" @click.exact.prevent="monitorPage.showIncident(incident)"
+    ><slot
+  /></a>
 </template>

@@ -4,8 +4,8 @@ import { computed, ref, watch } from 'vue';
 import { printable } from '@starling/contract';
 import { describeSummarySpan, summarySentenceOf } from '@starling/monitor/api';
 import { formatCount } from '../../../domain/format.ts';
-import { hasWords } from '../../domain/incident-text.ts';
-import { usePage } from '../../../stores/page.ts';
+import { hasWords } from '../../../domain/search-words.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 import { useSummary } from '../../stores/summary.ts';
 import IncidentFrame from './IncidentFrame.vue';
 import SummaryRows from './SummaryRows.vue';
@@ -19,8 +19,8 @@ const usualSpans = {
   'last month': 'Month',
 };
 
-const page = usePage();
-const words = computed(() => page.when ?? defaultSpan);
+const monitorPage = useMonitorPage();
+const words = computed(() => monitorPage.when ?? defaultSpan);
 const { summary, error } = useSummary(() => words.value);
 const typed = ref(words.value);
 watch(words, (now) => (typed.value = now));
@@ -29,7 +29,7 @@ const hasOnlyIncidents = ref(true);
 
 /** A gap in the data concerns every namespace. */
 const shown = computed(() => {
-  const { namespace } = page;
+  const { namespace } = monitorPage;
   if (summary.value === null) return null;
   const entries = summary.value.entries.filter(
     ({ type, namespaces = [] }) => namespace === null || type === 'gap' || namespaces.includes(namespace),
@@ -48,19 +48,19 @@ const matching = computed(() =>
 
 <template>
   <IncidentFrame
-    :title="`What happened${page.namespace === null ? '' : ` in ${page.namespace}`}`"
+    :title="`What happened${monitorPage.namespace === null ? '' : ` in ${monitorPage.namespace}`}`"
     :error="null"
     :is-loading="false"
   >
     <div class="stack">
-      <form class="controls" @submit.prevent="page.when = typed.trim() || null">
+      <form class="controls" @submit.prevent="monitorPage.when = typed.trim() || null">
         <div class="segments" role="group" aria-label="Usual spans of time">
           <button
             v-for="(label, span) in usualSpans"
             :key="span"
             type="button"
             :aria-pressed="words === span"
-            @click="page.when = typed = span"
+            @click="monitorPage.when = typed = span"
           >
             {{ label }}
           </button>

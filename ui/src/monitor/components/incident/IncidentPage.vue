@@ -7,7 +7,7 @@ import { ruleSeriesOf } from '@starling/monitor/past/common/selected-series';
 import { formatCount, formatDateTime } from '../../../domain/format.ts';
 import { nameOf } from '../../../domain/network-view.ts';
 import { isOfProbes } from '../../domain/report-charts.ts';
-import { useNetwork } from '../../../stores/network.ts';
+import { useMonitorNetwork } from '../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
 import { useReport } from '../../stores/report.ts';
 import AcknowledgeButton from '../AcknowledgeButton.vue';
@@ -27,7 +27,7 @@ import RowLines from './RowLines.vue';
 const props = defineProps<{ id: string }>();
 const maxNames = 5;
 
-const network = useNetwork();
+const network = useMonitorNetwork();
 const page = usePage();
 const isWritingNote = ref(false);
 const { answer, error, refresh } = useReport(props.id);

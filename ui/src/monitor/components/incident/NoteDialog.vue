@@ -2,7 +2,7 @@
 /** Asks for a name and a text, and then adds the note to the report of an incident. */
 import { maxNoteBytes } from '@starling/monitor/api';
 import { useSessionStorage } from '@vueuse/core';
-import { addIncidentNote } from '../../../api/rest.ts';
+import { addIncidentNote } from '../../api/rest.ts';
 import { usePage } from '../../../stores/page.ts';
 import LimitedText from '../LimitedText.vue';
 import PersonDialog from '../PersonDialog.vue';

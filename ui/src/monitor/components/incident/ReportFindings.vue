@@ -3,7 +3,7 @@
 import { computed } from 'vue';
 import { groupBy } from '@starling/contract';
 import type { IncidentReport, IncidentRow } from '@starling/monitor/api';
-import { withdrawIncidentNote } from '../../../api/rest.ts';
+import { withdrawIncidentNote } from '../../api/rest.ts';
 import { formatDateTime } from '../../../domain/format.ts';
 import { useAction } from '../../../stores/action.ts';
 import { usePage } from '../../../stores/page.ts';

@@ -3,7 +3,7 @@
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
 import { fetchExpectations } from '../../api/expectations.ts';
-import { fetchScheduling } from '../../../api/rest.ts';
+import { fetchScheduling } from '../../api/rest.ts';
 import { plainOwnerOf } from '../../domain/plain-words.ts';
 import { isService, pageNameOf } from '../../domain/service-scope.ts';
 import { emptyGraph, useGraph } from '../../stores/graph.ts';

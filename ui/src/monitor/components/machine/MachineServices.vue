@@ -4,14 +4,14 @@ import { computed, ref } from 'vue';
 import { fetchDecodedRecord, isNotFound } from '../../../api/rest.ts';
 import { formatSince } from '../../../domain/format.ts';
 import { hostServiceRows, type HostServices } from '../../domain/host-services.ts';
-import { useNetwork } from '../../../stores/network.ts';
+import { useMonitorNetwork } from '../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
 import { usePoll } from '../../../stores/poll.ts';
 import ServiceLink from '../service/ServiceLink.vue';
 import SeverityIcon from '../../../components/SeverityIcon.vue';
 
 const props = defineProps<{ nodeId: string }>();
-const network = useNetwork();
+const network = useMonitorNetwork();
 const page = usePage();
 
 /** The details below must stay within reach on a host with many services. */

@@ -8,13 +8,15 @@ import { isNarrow, layoutPicture } from '../../domain/dependency-layout.ts';
 import { type Box, type DependencyMap, partOfMap } from '../../domain/dependency-map.ts';
 import { formatCount } from '../../../domain/format.ts';
 import type { Area } from '../../../domain/graph-layout.ts';
-import { hasWords } from '../../domain/incident-text.ts';
+import { hasWords } from '../../../domain/search-words.ts';
 import { pageOfRow, type ServiceRow } from '../../domain/service-rows.ts';
 import { usePage } from '../../../stores/page.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 import ServiceLink from './ServiceLink.vue';
 
 const props = defineProps<{ map: DependencyMap; rows: readonly ServiceRow[] }>();
 const page = usePage();
+const monitorPage = useMonitorPage();
 const { width } = useElementSize(useTemplateRef<HTMLElement>('drawing'));
 /** A larger picture would push the list of services off the screen. */
 const maxBoxes = { narrow: 7, wide: 14, ofNamespace: 40, sample: 8 } as const;
@@ -24,7 +26,7 @@ const letterWidth = 7.4;
 const shown = computed(() => {
   // If a system is far too large for the picture, a sample is enough until somebody searches.
   const isSample = page.search === '' && props.map.boxes.length > maxBoxes.ofNamespace;
-  const wideSize = page.namespace !== null ? 'ofNamespace' : isSample ? 'sample' : 'wide';
+  const wideSize = monitorPage.namespace !== null ? 'ofNamespace' : isSample ? 'sample' : 'wide';
   const size = isNarrow(width.value) ? 'narrow' : wideSize;
   return partOfMap(props.map, maxBoxes[size], ({ name, frame }) =>
     hasWords(`${frame?.name ?? ''}/${name}`, page.search),

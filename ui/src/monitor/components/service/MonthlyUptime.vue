@@ -2,7 +2,7 @@
 /** The uptime of a check in each calendar month. */
 import { computed } from 'vue';
 import { formatRoundSpan } from '@starling/contract';
-import { fetchCheck } from '../../../api/rest.ts';
+import { fetchCheck } from '../../api/rest.ts';
 import { availabilityText } from '../../domain/check-rows.ts';
 import { usePage } from '../../../stores/page.ts';
 import { usePoll } from '../../../stores/poll.ts';

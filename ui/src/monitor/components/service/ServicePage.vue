@@ -11,8 +11,9 @@ import { useChartWindow } from '../../../stores/chart-window.ts';
 import { useChecks } from '../../stores/checks.ts';
 import { emptyGraph, useGraph } from '../../stores/graph.ts';
 import { useIncidentList } from '../../stores/incidents.ts';
-import { useNetwork } from '../../../stores/network.ts';
+import { useMonitorNetwork } from '../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 import { useServicePast } from '../../stores/service-past.ts';
 import { useServices } from '../../stores/services.ts';
 import { usePods, useWorkloads } from '../../stores/workloads.ts';
@@ -35,8 +36,9 @@ import ServiceLink from './ServiceLink.vue';
 const props = defineProps<{ name: string }>();
 const maxRows = 10;
 const maxChecks = 3;
-const network = useNetwork();
+const network = useMonitorNetwork();
 const page = usePage();
+const monitorPage = useMonitorPage();
 const { answer, error } = useChecks();
 const graph = useGraph();
 const workloads = useWorkloads().answer;
@@ -176,8 +178,8 @@ const selectors = computed(() => {
         <span v-if="workload !== undefined">{{ workload.kind }}</span>
         <a
           v-if="workload !== undefined"
-          :href="page.addressOfNamespace(workload.namespace)"
-          @click.exact.prevent="page.showNamespace(workload.namespace)"
+          :href="monitorPage.addressOfNamespace(workload.namespace)"
+          @click.exact.prevent="monitorPage.showNamespace(workload.namespace)"
           >namespace {{ workload.namespace }}</a
         >
         <span v-for="port in namesOf('port').slice(0, maxRows)" :key="port">port {{ port }}</span>

@@ -3,11 +3,12 @@
 import { computed, ref, useTemplateRef, watch } from 'vue';
 import { printable } from '@starling/contract';
 import { durationText } from '@starling/monitor/api';
-import { tryCheck } from '../../../api/rest.ts';
+import { tryCheck } from '../../api/rest.ts';
 import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.ts';
 import { useAction } from '../../../stores/action.ts';
 import { useChecks } from '../../stores/checks.ts';
 import { usePage } from '../../../stores/page.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 import type { PolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from '../policy/PolicyEditDialog.vue';
 import CheckIcon from '../service/CheckIcon.vue';
@@ -16,6 +17,7 @@ import CommandSteps from '../../../components/CommandSteps.vue';
 
 const props = defineProps<{ editing: PolicyEditing }>();
 const page = usePage();
+const monitorPage = useMonitorPage();
 const { answer, error } = useChecks();
 const { run } = useAction();
 const urlField = useTemplateRef('urlField');
@@ -75,7 +77,9 @@ function closeRemoval(): void {
   urlField.value?.focus();
 }
 
-watch([() => page.action, urlField], () => page.action === 'add-check' && urlField.value?.focus(), { flush: 'post' });
+watch([() => monitorPage.action, urlField], () => monitorPage.action === 'add-check' && urlField.value?.focus(), {
+  flush: 'post',
+});
 </script>
 
 <template>

@@ -12,6 +12,7 @@ import { isDown } from '../../../domain/node-state.ts';
 import { useAction } from '../../../stores/action.ts';
 import { useNetwork } from '../../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
+import { useMonitorPage } from '../../stores/page.ts';
 import { usePolicyEditing } from '../../stores/policy.ts';
 import { useReceivers } from '../../stores/receivers.ts';
 import { endSilences, useSilences } from '../../stores/silences.ts';
@@ -29,6 +30,7 @@ const maxMachines = 12;
 const network = useNetwork();
 const { memberTitle } = network;
 const page = usePage();
+const monitorPage = useMonitorPage();
 const editing = usePolicyEditing();
 const receivers = useReceivers();
 const { installation, release, place } = editing;
@@ -60,9 +62,13 @@ const silenceRows = computed(() =>
   })),
 );
 
-watch([() => page.action, addMachineHeading], () => page.action === 'add-machine' && addMachineHeading.value?.focus(), {
-  flush: 'post',
-});
+watch(
+  [() => monitorPage.action, addMachineHeading],
+  () => monitorPage.action === 'add-machine' && addMachineHeading.value?.focus(),
+  {
+    flush: 'post',
+  },
+);
 </script>
 
 <template>

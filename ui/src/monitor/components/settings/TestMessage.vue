@@ -2,7 +2,7 @@
 /** Sends a test message from a sender that the gateway can ask, and says what each receiver has answered. */
 import { computed, ref } from 'vue';
 import { printable } from '@starling/contract';
-import { sendTestMessage } from '../../../api/rest.ts';
+import { sendTestMessage } from '../../api/rest.ts';
 import { useAction } from '../../../stores/action.ts';
 import { useNetwork } from '../../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';

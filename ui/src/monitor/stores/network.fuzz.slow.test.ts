@@ -11,32 +11,34 @@ import {
   type MonitorStreamMessage,
 } from '@starling/monitor/api';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { pick as pickFrom } from '../../../services/gossip/src/state/random.ts';
-import { fuzzRandom, mutate, runCount } from '../../../test/protocol/fuzz/mutation.ts';
-import { contractError } from '../../../test/support/contract-check.ts';
-import { readMessage } from '../api/stream-message.ts';
-import { valueRangeOf, positionIn, colourAt } from '../domain/colour-scale.ts';
-import { formatDateTime, formatMetric, formatTimeOfDay } from '../domain/format.ts';
-import { layoutGraph } from '../domain/graph-layout.ts';
-import { reseat } from '../domain/graph-seats.ts';
-import { meshOf } from '../domain/mesh.ts';
-import { shownMetric } from '../domain/metric-choice.ts';
-import { maxNodes, maxPeers, newestAgeSeconds, type NetworkView, type ShownNode } from '../domain/network-view.ts';
-import { rowsOf } from '../domain/node-rows.ts';
-import { absenceReason, absenceDescriptions } from '../domain/node-state.ts';
-import { changesOf, idOf, metricOf, nodeOf, peerOf, snapshotOf } from '../domain/sample-network.fixture.ts';
-import { maxEvents } from '../domain/timeline.ts';
-import type { Network } from './network.ts';
-import { NetworkRig } from './network-rig.fixture.ts';
+import { pick as pickFrom } from '../../../../services/gossip/src/state/random.ts';
+import { fuzzRandom, mutate, runCount } from '../../../../test/protocol/fuzz/mutation.ts';
+import { contractError } from '../../../../test/support/contract-check.ts';
+import { createMessageReader } from '../../api/stream-message.ts';
+import { monitorData } from '../data.ts';
+import { valueRangeOf, positionIn, colourAt } from '../../domain/colour-scale.ts';
+import { formatDateTime, formatMetric, formatTimeOfDay } from '../../domain/format.ts';
+import { layoutGraph } from '../../domain/graph-layout.ts';
+import { reseat } from '../../domain/graph-seats.ts';
+import { meshOf } from '../../domain/mesh.ts';
+import { shownMetric } from '../../domain/metric-choice.ts';
+import { maxNodes, maxPeers, newestAgeSeconds, type NetworkView, type ShownNode } from '../../domain/network-view.ts';
+import { rowsOf } from '../../domain/node-rows.ts';
+import { absenceReason, absenceDescriptions } from '../../domain/node-state.ts';
+import { changesOf, idOf, metricOf, nodeOf, peerOf, snapshotOf } from '../../domain/sample-network.fixture.ts';
+import { maxEvents } from '../../domain/timeline.ts';
+import { MonitorRig } from './monitor-rig.fixture.ts';
+import type { MonitorNetwork } from './network.ts';
 
 const time = '2026-11-24T12:00:00.000Z';
 const nodeCount = 6;
-let rig: NetworkRig;
-let network: Network;
+const readMessage = createMessageReader(monitorData.streamSchemas);
+let rig: MonitorRig;
+let network: MonitorNetwork;
 const receive = (data: unknown) => rig.receive(data);
 
 beforeEach(async () => {
-  rig = new NetworkRig();
+  rig = new MonitorRig();
   network = rig.network;
   await vi.advanceTimersByTimeAsync(0);
 });
@@ -203,7 +205,7 @@ function computeDisplay(view: NetworkView, nowMs: number): void {
   expect(network.attention.value.every(({ title }) => title !== '')).toBe(true);
   newestAgeSeconds(view, nowMs);
   const metric = network.metric.value;
-  const facts = { findings: network.findingsByNode.value };
+  const facts = { problems: network.findingsByNode.value };
   for (const column of ['state', 'name', 'cpu', 'disk'] as const)
     expect(rowsOf(view, facts, '-x a', { column, direction: 'descending' }).length).toBeLessThanOrEqual(
       view.nodes.size,

@@ -1,0 +1,27 @@
+/** The monitor in the web UI: incidents, services, the settings, and findings on the base pages. */
+import type { PlugIn } from '../plug-in.ts';
+import { monitorData } from './data.ts';
+import { useShownPage } from './pages.ts';
+
+const addMachine = { name: 'settings', fields: { action: 'add-machine' } };
+
+export const monitor: PlugIn = {
+  ...monitorData,
+  useShownPage,
+  navigationWith: (baseLinks) => [
+    { text: 'Incidents', fields: { incident: 'all' } },
+    ...baseLinks,
+    { text: 'Settings', name: 'settings' },
+  ],
+  shortcuts: [
+    { text: '+ Machine', ...addMachine },
+    { text: '+ Check', name: 'settings', fields: { action: 'add-check' } },
+  ],
+  addMember: { text: 'Add a machine', ...addMachine },
+  search: {
+    label: 'Search machines, services, metrics and incidents',
+    title:
+      'Finds services, metrics and incidents, and machines by name, id, state, version, label or problem. Put a minus sign in front of a word to exclude machines.',
+  },
+  arrowText: 'from a client to what it needs',
+};
