@@ -1,4 +1,8 @@
-/** An object with these properties and no others. All are required, except the properties listed in `optional`. */
+/**
+ * An object with these properties and no others. All are required, except the properties listed in `optional`. The tag lets
+ * the bundler drop the schemas that a program does not use.
+ * @__NO_SIDE_EFFECTS__
+ */
 export function object<
   const Properties extends Readonly<Record<string, object>>,
   Optional extends keyof Properties = never,

@@ -1,5 +1,5 @@
 /** The part of the plug-in that has no components, so that unit tests can run it. */
-import { monitorSchemas } from '@starling/monitor/api';
+import { monitorChangesMessage, monitorDisagreementMessage, monitorSnapshotMessage } from '@starling/monitor/api';
 import type { PlugIn } from '../plug-in.ts';
 import { fetchLinks } from './api/rest.ts';
 import { monitorAddress } from './domain/address.ts';
@@ -11,9 +11,9 @@ export const monitorData: PlugIn = {
   address: monitorAddress,
   routeNames: { graph: 'dependencies', network: 'connections', 'whole-incidents': 'incidents' },
   streamSchemas: {
-    snapshot: monitorSchemas.snapshotMessage,
-    changes: monitorSchemas.changesMessage,
-    disagreement: monitorSchemas.disagreementMessage,
+    snapshot: monitorSnapshotMessage,
+    changes: monitorChangesMessage,
+    disagreement: monitorDisagreementMessage,
   },
   extendView: viewWithFindings,
   useProblems: provideFindings,

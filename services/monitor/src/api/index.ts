@@ -32,3 +32,10 @@ export * from './service-parts.ts';
 export * from './statement.ts';
 export * from './summary-text.ts';
 export * from './units.ts';
+
+// The web UI imports these parts singly, because the tables of all routes and all schemas would enlarge its first load.
+export { getIncident, listWholeIncidents } from './routes/incidents.ts';
+export { getIncidentReport } from './routes/reports.ts';
+export { getSummary } from './routes/summary.ts';
+export { incident as incidentSchema } from './schemas/incident.ts';
+export { monitorChangesMessage, monitorDisagreementMessage, monitorSnapshotMessage } from './schemas/with-findings.ts';

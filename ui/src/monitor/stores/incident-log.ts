@@ -1,7 +1,7 @@
 /** Reads the past from the node whose view is shown, for the timeline and for the page of a machine. */
 import { computed, type ComputedRef, type Ref } from 'vue';
 import { compileValidator } from '@starling/contract';
-import { type Finding, monitorSchemas } from '@starling/monitor/api';
+import { type Finding, incidentSchema } from '@starling/monitor/api';
 import { refThrottled } from '@vueuse/core';
 import { isNotFound } from '../../api/rest.ts';
 import { fetchIncidents } from '../api/rest.ts';
@@ -18,7 +18,7 @@ export interface ShownIncidents {
   readonly isUnsupported: ComputedRef<boolean>;
 }
 
-const isIncident = compileValidator(monitorSchemas.incident);
+const isIncident = compileValidator(incidentSchema);
 /** A request makes the node read the history of every node, so changing findings repeat the request at most this often. */
 const minIntervalMs = 10_000;
 /** Nodes publish their past this often, and that past may contain incidents that the answering node did not see. */

@@ -1,6 +1,6 @@
 /** The incidents of the node whose view is shown. */
 import { compileValidator } from '@starling/contract';
-import { type IncidentsResponse, monitorRoutes, type WholeIncidentsResponse } from '@starling/monitor/api';
+import { type IncidentsResponse, listWholeIncidents, type WholeIncidentsResponse } from '@starling/monitor/api';
 import { GatewayApiError } from '../../api/rest.ts';
 import { fetchWholeIncidents } from '../api/rest.ts';
 import { pageTimeOf } from '../../domain/timeline.ts';
@@ -15,7 +15,7 @@ export type Dated<Answer> = Answer & { readonly pageMsOf: (time: string) => numb
 /** A list makes the node read the history of every node, so the list is requested less often than one incident. */
 const listIntervalMs = 60_000;
 
-const isList = compileValidator(monitorRoutes.listWholeIncidents.response);
+const isList = compileValidator(listWholeIncidents.response);
 
 export function useIncidentList(intervalMs = listIntervalMs): Poll<Dated<WholeIncidentsResponse>> {
   const network = useMonitorNetwork();

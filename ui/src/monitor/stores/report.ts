@@ -1,6 +1,12 @@
 /** The report of one incident, from the node whose view is shown. */
 import { compileValidator } from '@starling/contract';
-import { type Finding, type IncidentInfo, type IncidentReportResponse, monitorRoutes } from '@starling/monitor/api';
+import {
+  type Finding,
+  getIncident,
+  getIncidentReport,
+  type IncidentInfo,
+  type IncidentReportResponse,
+} from '@starling/monitor/api';
 import { ref } from 'vue';
 import { GatewayApiError, isNotFound } from '../../api/rest.ts';
 import { fetchIncident, fetchIncidentReport } from '../api/rest.ts';
@@ -16,8 +22,8 @@ export interface ShownReport extends Dated<IncidentReportResponse> {
 }
 
 const intervalMs = 10_000;
-const isIncident = compileValidator(monitorRoutes.getIncident.response);
-const isReport = compileValidator(monitorRoutes.getIncidentReport.response);
+const isIncident = compileValidator(getIncident.response);
+const isReport = compileValidator(getIncidentReport.response);
 
 export function useReport(id: string): Poll<ShownReport> & { readonly refresh: () => void } {
   const page = usePage();

@@ -1,7 +1,7 @@
 /** What happened in the span of time that the user has chosen. */
 import { computed, type ComputedRef } from 'vue';
 import { compileValidator, readSpan } from '@starling/contract';
-import { monitorRoutes, type SummaryResponse } from '@starling/monitor/api';
+import { getSummary, type SummaryResponse } from '@starling/monitor/api';
 import { GatewayApiError, request, urlOf } from '../../api/rest.ts';
 import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';
@@ -9,7 +9,7 @@ import { usePoll } from '../../stores/poll.ts';
 
 /** A summary makes the node read the history of every node. */
 const intervalMs = 60_000;
-const isSummary = compileValidator(monitorRoutes.getSummary.response);
+const isSummary = compileValidator(getSummary.response);
 
 export interface ShownSummary {
   /** Null until the node has answered for these words. */
@@ -48,7 +48,7 @@ async function fetchSummary(words: string, target: string | null): Promise<Summa
   const { fromMs, toMs } = span.value;
   // Without an end, the node's clock decides, which may be behind the browser's clock.
   const query = { from: new Date(fromMs).toISOString(), ...(toMs < nowMs && { to: new Date(toMs).toISOString() }) };
-  const summary = await request<SummaryResponse>(urlOf(monitorRoutes.getSummary.path, target, query));
+  const summary = await request<SummaryResponse>(urlOf(getSummary.path, target, query));
   if (isSummary(summary)) return summary;
   throw new GatewayApiError('The answer of the node has an unknown format. Reload the page.');
 }
