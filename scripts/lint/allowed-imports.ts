@@ -73,8 +73,6 @@ export const allowedImports: readonly ImportRule[] = [
     allows: {
       monitor: everything,
       '*/{plug-ins.ts,monitor}': everything,
-      // This program does not follow the rule yet.
-      ui: everything,
       [`${packages}/*`]: [],
     },
     includesTests: true,
