@@ -82,6 +82,7 @@ const projects = {
     ],
   },
   demo: { ...packages, include: ['test/processes/package/{readme,install,components}.test.ts'] },
+  'without-monitor': { ...timeout(10), include: ['test/processes/package/without-monitor.test.ts'] },
   macos: { ...packages, include: ['test/processes/package/macos.test.ts'] },
   packages: { ...packages, include: ['test/processes/package/*.test.ts', `${integration}/arm64.test.ts`] },
   integration: {

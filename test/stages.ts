@@ -119,6 +119,13 @@ export const stages: readonly Stage[] = [
     steps: [{ projects: ['demo'] }],
   },
   {
+    name: 'without-monitor',
+    isInGate: true,
+    hangMinutes: 20,
+    tools: ['chromium'],
+    steps: [{ projects: ['without-monitor'] }],
+  },
+  {
     name: 'cluster',
     isInGate: true,
     hangMinutes: 40,
