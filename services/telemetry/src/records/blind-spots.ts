@@ -17,6 +17,7 @@ export interface GapReasonNames {
   limit: true;
   'no-room': true;
   'not-gossiped': true;
+  'record-full': true;
   'series-limit': true;
   'series-room': true;
   unavailable: true;
