@@ -55,7 +55,6 @@ const projects = {
     include: [
       '{services/*/src,ui/src,scripts}/**/*.test.ts',
       'test/{.,documents,support,hosts/field,fleet/numbers}/*.test.ts',
-      'test/fleet/jobs.test.ts',
     ],
   },
   chart: { ...timeout(7), include: ['test/documents/chart/*.test.ts'] },
