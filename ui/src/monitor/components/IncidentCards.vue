@@ -11,7 +11,7 @@ import {
   victimsBeyondTitle,
 } from '@starling/monitor/api';
 import { type AttentionItem, ownCheckNotesOf, victimRowsOf } from '../domain/attention.ts';
-import type { Graph } from '@starling/monitor/core/causes/service-graph';
+import type { Graph } from '@starling/monitor/ui';
 import { formatCount, formatSince } from '../../domain/format.ts';
 import { incidentIdOfFinding } from '../domain/logged-incidents.ts';
 import { nameOf } from '../../domain/network-view.ts';

@@ -7,7 +7,7 @@ import { dependencyMapOf } from '../domain/dependency-map.ts';
 import { graphOfNamespace, isCheckOfNamespace } from '../domain/namespace-view.ts';
 import { nameOf } from '../../domain/network-view.ts';
 import { labelOf } from '../../domain/node-groups.ts';
-import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
+import { ServiceGraph } from '@starling/monitor/ui';
 import { hasWords } from '../../domain/search-words.ts';
 import { pageOfRow, type ServiceRow } from '../domain/service-rows.ts';
 import { maxOverviewNodes } from '../../domain/vitals.ts';

@@ -1,5 +1,5 @@
 import { inState } from '@starling/monitor/api';
-import { findingsOf } from '@starling/monitor/status-findings';
+import { findingsOf } from '../../../../services/monitor/src/status-findings.ts';
 import { rejectionReasons } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.ts';

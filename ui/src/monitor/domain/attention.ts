@@ -13,7 +13,7 @@ import {
   titleOf,
   traitsOf,
 } from '@starling/monitor/api';
-import { rejectionAdvice } from '@starling/monitor/members/presence/rejections';
+import { rejectionAdvice } from '@starling/monitor/ui';
 import { type FindingRow, findingRowsOf } from './finding-rows.ts';
 import { formatCount, formatMetric, formatSpan } from '../../domain/format.ts';
 import { shownMetric } from '../../domain/metric-choice.ts';

@@ -1,10 +1,9 @@
 /** Selects the changes that a chart marks: the changes of the services, sites or machines that it draws. */
 import { printable, type SeriesResponse } from '@starling/contract';
 import type { Change } from '@starling/monitor/api';
-import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
+import { parseSubject, serviceNameOf, subjectId } from '@starling/monitor/ui';
 import type { PlotTick } from '../../domain/chart-content.ts';
 import { type SeriesQuestion, valuesInFilter } from '../../domain/series-question.ts';
-import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 
 export function describeChange({ name, text }: Change, isSingleMachine: boolean): string {
   return printable(name === '' || isSingleMachine ? text : `${name}: ${text}`);

@@ -1,8 +1,7 @@
 /** Findings in the charts of a machine: which chart explains a finding, and its thresholds, forecast and incidents. */
 import type { MetricInfo } from '@starling/contract';
 import type { Finding } from '@starling/monitor/api';
-import { isAbsence } from '@starling/monitor/core/findings/finding-kinds';
-import { timeLeftIdOf } from '@starling/monitor/host/forecasts/share-kinds';
+import { isAbsence, timeLeftIdOf } from '@starling/monitor/ui';
 import type { ChartMarks, PlotBand, PlotContent, PlotForecast, PlotTick } from '../../domain/chart-content.ts';
 import { type Chart, type ChartLine, chartsOf } from '../../domain/machine-charts.ts';
 import type { DatedIncident } from './logged-incidents.ts';

@@ -4,7 +4,7 @@ import { layoutPicture } from './dependency-layout.ts';
 import { type DependencyMap, dependencyMapOf, partOfMap } from './dependency-map.ts';
 import type { Area } from '../../domain/graph-layout.ts';
 import { findingOf, graphOf, type Pair } from '../../../../services/monitor/src/core/causes/service-graph.fixture.ts';
-import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
+import { ServiceGraph } from '../../../../services/monitor/src/core/causes/service-graph.ts';
 
 function mapOf(
   pairs: readonly Pair[],

@@ -4,9 +4,7 @@
  */
 import { compareNames, groupBy } from '@starling/contract';
 import { factsOf, type Finding, groupByIncident, isOnlyLead } from '@starling/monitor/api';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
-import { parseSubject } from '@starling/monitor/core/causes/subject';
-import type { Edge, ServiceGraph } from '@starling/monitor/core/causes/service-graph';
+import { type Edge, kindOf, parseSubject, type ServiceGraph } from '@starling/monitor/ui';
 
 export type Mark = 'cause' | 'affected' | null;
 

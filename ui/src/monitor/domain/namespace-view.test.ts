@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
-import type { Graph } from '@starling/monitor/core/causes/service-graph';
+import type { Graph } from '../../../../services/monitor/src/core/causes/service-graph.ts';
 import { graphOfNamespace } from './namespace-view.ts';
 
 const arrows = [

@@ -1,6 +1,6 @@
 /** Narrows the graph and the checks to one Kubernetes namespace. */
 import { type CheckInfo, declarerOf, type Finding } from '@starling/monitor/api';
-import type { Graph } from '@starling/monitor/core/causes/service-graph';
+import type { Graph } from '@starling/monitor/ui';
 
 /** Returns the `namespace/name` of a workload or a Service, given the id of its subject. */
 const objectOf = (id: string): string | undefined => /^(?:workload|service)\/\/(.+)$/.exec(id)?.[1];

@@ -13,8 +13,7 @@ import {
   withoutTag,
 } from '@starling/contract';
 import type { RuleFields, RuleSetting } from '@starling/monitor/api';
-import type { Rule } from '@starling/monitor/core/rules/rule';
-import { isShare, rangeOf } from '@starling/monitor/core/rules/rule-doubts';
+import { isShare, rangeOf, type Rule } from '@starling/monitor/ui';
 
 /** The unit of a field for a threshold. The typed number times `factor` is the threshold. */
 export interface Scale {

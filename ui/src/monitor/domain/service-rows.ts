@@ -1,7 +1,7 @@
 /** Presents the node's list of services. */
 import { printable } from '@starling/contract';
 import { decodeUnit, type ServiceStatus } from '@starling/monitor/api';
-import { parseSubject } from '@starling/monitor/core/causes/subject';
+import { parseSubject } from '@starling/monitor/ui';
 import { formatQuantity, formatSince } from '../../domain/format.ts';
 
 /** A service whose `now` includes its time. */

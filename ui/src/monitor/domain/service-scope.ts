@@ -1,6 +1,6 @@
 /** Finds the subjects of the graph that make up one service, and the services above and below it. */
 import { partsOfServices } from '@starling/monitor/api';
-import type { Graph } from '@starling/monitor/core/causes/service-graph';
+import type { Graph } from '@starling/monitor/ui';
 
 type Subject = Graph['subjects'][number];
 

@@ -1,6 +1,6 @@
 /** The checks of the network, including the built-in checks of Kubernetes. */
 import type { ChecksResponse, Finding } from '@starling/monitor/api';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
+import { kindOf } from '@starling/monitor/ui';
 import { fetchChecks } from '../api/rest.ts';
 import { useMonitorNetwork } from './network.ts';
 import { usePage } from '../../stores/page.ts';

@@ -1,6 +1,6 @@
 /** The graph of what needs what. */
 import { computed, type ComputedRef } from 'vue';
-import type { Graph } from '@starling/monitor/core/causes/service-graph';
+import type { Graph } from '@starling/monitor/ui';
 import { fetchGraph } from '../api/rest.ts';
 import { maxOverviewNodes } from '../../domain/vitals.ts';
 import { useMonitorNetwork } from './network.ts';

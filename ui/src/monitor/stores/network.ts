@@ -8,8 +8,7 @@ import {
   type MonitorDisagreement,
   sortFindings,
 } from '@starling/monitor/api';
-import { findingsOf } from '@starling/monitor/status-findings';
-import { withOtherSides } from '@starling/monitor/members/links/other-sides';
+import { findingsOf, withOtherSides } from '@starling/monitor/ui';
 import { ageSeconds } from '../../domain/network-view.ts';
 import type { Problems, ProblemSources } from '../../plug-in.ts';
 import { type Network, useNetwork } from '../../stores/network.ts';

@@ -2,8 +2,7 @@
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
 import { muteNameOf } from '@starling/monitor/api';
-import { outcomeLabels } from '@starling/monitor/past/reports/markdown';
-import { ruleSeriesOf } from '@starling/monitor/past/common/selected-series';
+import { outcomeLabels, ruleSeriesOf } from '@starling/monitor/ui';
 import { formatCount, formatDateTime } from '../../../domain/format.ts';
 import { nameOf } from '../../../domain/network-view.ts';
 import { isOfProbes } from '../../domain/report-charts.ts';

@@ -3,7 +3,7 @@
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
 import { decodeUnit } from '@starling/monitor/api';
-import { parseSubject } from '@starling/monitor/core/causes/subject';
+import { parseSubject } from '@starling/monitor/ui';
 import { formatCount } from '../../../domain/format.ts';
 import { cpuText, memoryText, type ServiceRow } from '../../domain/service-rows.ts';
 import SeverityIcon from '../../../components/SeverityIcon.vue';

@@ -3,8 +3,7 @@
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
 import { allWorkloadsOf, decodeUnit, type Finding, isCheckOf, muteNameOf, titleOf } from '@starling/monitor/api';
-import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
-import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
+import { serviceNameOf, serviceOfRule } from '@starling/monitor/ui';
 import { nameOf, selectorOfNode } from '../../../domain/network-view.ts';
 import { isService, pageNameOf, scopeOf } from '../../domain/service-scope.ts';
 import { useChartWindow } from '../../../stores/chart-window.ts';
