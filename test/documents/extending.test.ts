@@ -23,7 +23,11 @@ it.each([
 ])('the examples below "%s" import only files that exist', (heading, folder) => {
   const part = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   // The first line of an example is a comment with its path.
-  const examples = new Map(codeBlocks(part, 'ts').map((code) => [join(folder, /\S+\.ts/.exec(code)?.[0] ?? ''), code]));
+  const pathOf = (code: string): string => {
+    const path = /\S+\.ts/.exec(code)?.[0] ?? '';
+    return path.startsWith('services/') ? path : join(folder, path);
+  };
+  const examples = new Map(codeBlocks(part, 'ts').map((code) => [pathOf(code), code]));
   const imported = [...examples].flatMap(([path, code]) =>
     Array.from(code.matchAll(/from '(?:(\..+)\.ts|@starling\/(\w+)\/(.+))'/g), ([, relative, service, file]) =>
       relative === undefined

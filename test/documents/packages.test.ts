@@ -1,6 +1,6 @@
 /** Dependencies that packages declare, compared with their imports. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -29,5 +29,6 @@ it.each(packages)('%s declares exactly the workspace packages that it imports', 
     readFileSync(join(root, folder, 'package.json'), 'utf8'),
   ) as { dependencies?: Record<string, string>; devDependencies?: Record<string, string> };
   const declared = Object.keys({ ...dependencies, ...devDependencies }).filter((name) => name.startsWith('@starling/'));
-  expect(declared.sort()).toEqual(importedBy(folder));
+  const ownName = `@starling/${basename(folder)}`;
+  expect(declared.sort()).toEqual(importedBy(folder).filter((name) => name !== ownName));
 });
