@@ -24,7 +24,10 @@ async function build(workspace: string): Promise<boolean> {
     workspace === 'ui'
       ? [join(root, 'node_modules', 'vite', 'bin', 'vite.js'), 'build', '--logLevel=warn']
       : [join(root, 'scripts', 'bundle.ts')];
-  const [code] = await once(spawn(process.execPath, args, { cwd: join(root, workspace), stdio: 'inherit' }), 'close');
+  // Vitest sets NODE_ENV to `test`, with which Vite would bundle Vue's larger build for development.
+  const env = { ...process.env, NODE_ENV: 'production' };
+  const child = spawn(process.execPath, args, { cwd: join(root, workspace), env, stdio: 'inherit' });
+  const [code] = await once(child, 'close');
   return code === 0;
 }
 
