@@ -1,12 +1,14 @@
 /**
- * What a plug-in adds to the web UI. Every member is optional, and plug-ins.ts names the plug-in.
+ * What a plug-in adds to the web UI. Every property is optional, and plug-ins.ts names the plug-in.
  *
  * A plug-in extends a page by showing its own component instead, which wraps the base page and fills its slots:
  * - OverviewLayout.vue: `status`, `main` and `side`. A link with `data-match` in these slots is a match of the search.
  * - machine/MachinePage.vue: the slots of a member's page, and `marks` for its charts.
  * - metrics/MetricsPage.vue: the slots `actions` and `below`, and the ticks, threshold and spans of the chart.
  *
- * The members whose names begin with `use` run in the setup of a component, so they may use stores and start polls.
+ * In this file, a "member" is a member of the network, and the "address" is the URL of the page.
+ *
+ * The functions whose names begin with `use` run in the setup of a component, so they may use stores and start polls.
  */
 import { type ComputedRef, inject, type InjectionKey, type Ref, type VNode } from 'vue';
 import type { ChangesMessage, NodesResponse, SnapshotMessage } from '@starling/contract';
@@ -32,7 +34,7 @@ export interface PlugIn {
   readonly search?: { readonly label: string; readonly title: string };
   /** What the help says about a grey arrow, if a page of the plug-in draws such arrows. */
   readonly arrowText?: string;
-  /** What the plug-in draws from a route, by a segment of the path. The notice about failing requests uses these names. */
+  /** Names for the notice about failing requests, by a segment of the API path, such as `{ history: 'charts' }`. */
   readonly routeNames?: Readonly<Record<string, string>>;
 
   /** Replaces the schemas of the stream's messages that the plug-in extends. */
@@ -54,7 +56,7 @@ export interface AddressExtension {
   readonly pageNames: readonly string[];
   /** The fields that open a page of the plug-in, and that are cleared when another page opens. */
   readonly pageFields: readonly string[];
-  /** The fields whose change is a step in the browser's history. */
+  /** A change of one of these fields adds an entry to the browser's history. */
   readonly stepFields: readonly string[];
   /** Returns the plug-in's fields. `textOf` returns an empty text for an absent field. */
   readonly parse: (textOf: (name: string) => string) => AddressFields;
@@ -72,7 +74,7 @@ export interface Link {
 export interface Problem {
   readonly severity: 'critical' | 'warning';
   readonly text: string;
-  /** A member with a `cause` is listed before the members that suffer from that cause. */
+  /** A member whose problem has the role `cause` is listed before the members that suffer from that cause. */
   readonly role?: string | undefined;
 }
 
@@ -83,7 +85,10 @@ export interface ProblemSources extends Pick<Network, 'view' | 'newest' | 'disag
 export interface Problems {
   /** The problems in the shown view, by the id of each member that they concern, worst first. */
   readonly problemsByNode: ComputedRef<ReadonlyMap<string, readonly Problem[]>>;
-  /** The ids of the members with a problem of their own. The map is grouped by the label that separates these best. */
+  /**
+   * The ids of the members with a problem of their own. The overview groups the members by the label that best
+   * separates these members from the others.
+   */
   readonly faultyNodes: ComputedRef<ReadonlySet<string>>;
   /** Whether anything is wrong at present, also while the past is shown. */
   readonly hasProblems: ComputedRef<boolean>;

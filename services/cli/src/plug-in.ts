@@ -17,7 +17,8 @@ export interface PlugIn {
   loadCommands(): Promise<readonly Command[]>;
   /**
    * Commands that wrap another program, by name. A wrapper gets the words after its name before any command is loaded,
-   * and runs whatever the limit of open files is. It returns the exit code, or null to leave the words to the parser.
+   * and runs even if the limit of open files is too low for other commands. A wrapper returns the exit code, or null to
+   * leave the words to the parser.
    */
   readonly wrappers: ReadonlyMap<string, (args: readonly string[]) => Promise<number | null>>;
 }

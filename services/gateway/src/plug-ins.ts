@@ -2,7 +2,7 @@
 import type { GatewayPlugIn } from '@starling/http';
 import { gatewayPlugIn as monitor } from '@starling/monitor/gateway';
 
-// A node has at most one plug-in, and so has the gateway.
+// A node has at most one plug-in, so the gateway has at most one plug-in too.
 // prettier-ignore
 export const [plugIn]: readonly [GatewayPlugIn?] = [
   monitor,

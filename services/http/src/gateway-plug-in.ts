@@ -8,9 +8,9 @@ export interface GatewayPlugIn {
   readonly api: ApiDescription;
   /** Serves the paths in `api.gatewayPaths`. The checks of origin and token apply to them. */
   addRoutes(app: FastifyInstance, gateway: PlugInGateway): void;
-  /** Returns true if the policy editor at this socket takes edits now. */
+  /** Returns true if the policy editor, which listens on the socket `editorPath`, accepts edits now. */
   hasEditor(editorPath: string | null | undefined): boolean;
-  /** Returns further fields for one side of a partition. The view matches `api.schemas.nodesResponse`. */
+  /** Returns the plug-in's fields for one side of a network partition. `view` matches `api.schemas.nodesResponse`. */
   describeSide(view: NodesResponse, isAliveEverywhere: (id: string) => boolean): object;
 }
 
@@ -20,7 +20,7 @@ export interface PlugInGateway {
   readonly editorPath: string | null | undefined;
   /** How long the gateway waits for the result of a POST request. */
   readonly actionTimeoutMs: number;
-  /** Returns the schema of a route with these query parameters, and with the parameter `target`. */
+  /** Returns the schema of a route with these query parameters, plus `target`, which selects the answering node. */
   schemaWithTarget(query: object): object;
   /** Returns the node that answers the request. @throws ProblemError */
   nodeOf(request: FastifyRequest): AskedNode;

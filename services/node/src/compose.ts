@@ -1,16 +1,16 @@
 /**
  * Starts the services of a node, and stops them in reverse. `wiring/` connects each service.
  *
- *   Service    Door           Gets                                          Gives
+ *   Service    Interface      Gets                                          Gives
  *   transport  `Member`       dial, send and close, from the engine         connections and messages, to the engine
  *   engine     `Member`       commands: `member.submit`, and `sample`       events: records, members, peers, questions
  *   telemetry  `view`         every event                                   samples, and the commands of its features
  *   plug-in    `NodeMode`     every event after the view, and each reading  records and other commands, findings, handlers
- *   API        `ApiOptions`   the view, the findings and the handlers       the commands "watched" and "dismissed"
+ *   API        `ApiOptions`   the view, the findings and the handlers       commands: somebody watches; forget a member
  *
- * Transport and engine make up the member of the network. The member exists early, so that the others can submit commands.
- * But it starts last, when everybody listens to its events, and stops first: the node leaves the network before it closes
- * the API, whose clients could delay the farewell.
+ * Transport and engine make up the `Member`. The member is created early, so that the other services can submit
+ * commands. The member starts last, when all services listen to its events. The member stops first, because closing the
+ * API waits for its clients, which could delay the farewell: the record that tells the peers that this node leaves.
  */
 import { readFileSync } from 'node:fs';
 import { openFiles, openSystemHost, withOwnAddress } from '@starling/telemetry/machine';
@@ -37,7 +37,10 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
-/** In a larger network, a node has so much work that V8's compilers are worth their memory. */
+/**
+ * Network sizes above which a node has so much work that V8's compilers are worth their memory. `joining` applies while
+ * the node catches up with the records of its peers, and `joined` afterwards.
+ */
 const maxNodesOfLittleWork = { joining: 100, joined: 500 } as const;
 
 function expectedWorkload(nodeCount: number, isCatchingUp: boolean): Workload {
@@ -49,7 +52,7 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
   version: string;
 };
 
-/** Resolves when the node runs. Until then it is live, but not ready. @throws StartError */
+/** Resolves when the node runs. Until then, the node passes its liveness probe, but is not ready. @throws StartError */
 export async function composeNode(
   settings: Settings,
   context: ProcessContext,
@@ -94,7 +97,7 @@ export async function composeNode(
 
 /** Starts all parts of a node on the given base. The virtual fleet calls this function too. @throws StartError */
 export async function startNode(base: NodeBase, mode: NodeMode): Promise<RunningNode> {
-  // If a start fails, `await using` stops the parts that run.
+  // If a start fails, `await using` stops the parts that have already started.
   await using stack = new AsyncDisposableStack();
   const unsaved = new UnsavedFiles(base.scheduler, base.otherUnsavedFiles);
   const blockStorage = unsaved.watchBlocks(base.blockStorage);
@@ -115,7 +118,7 @@ async function startServices(
   stack: AsyncDisposableStack,
 ): Promise<void> {
   const { settings, identity, platform, log } = base;
-  // A mistake in the seeds ends the start before the node waits for its certificate.
+  // Validate the seeds now, so that a mistake ends the start before the node waits for its certificate.
   readSeeds(settings);
   const endpoint = new MetricsEndpoint(base, mode.kinds);
   const metricsPort = await endpoint.open();
@@ -125,14 +128,15 @@ async function startServices(
   const labels = await readNodeLabels(base);
   const prepared = await mode.prepare?.(base, stack);
 
-  // Telemetry measures the machine.
+  // Telemetry measures the machine. The callback names the metrics on which a rule fires, which are published first.
   const features = new RunningFeatures({ signOuts: signOutsFeature });
   const measuring = startMeasuring({ ...base, ...prepared }, labels, features, unsaved, (): string[] =>
     view.ownConditions().flatMap(({ metric }) => metric ?? []),
   );
   stack.defer(() => measuring.stop());
 
-  // Transport and engine, whose events build telemetry's view. The features may cause events while they start.
+  // Create the transport and the engine, whose events build the view. The features may cause events while they start,
+  // so `onEvent` can run while `runningMode` is still null.
   let runningMode: RunningMode | null = null;
   let isCatchingUp = false;
   const { member, view, kubernetes } = createGossip(base, {
@@ -151,7 +155,7 @@ async function startServices(
   });
   stack.defer(() => kubernetes?.stop());
 
-  // The features of telemetry and of the plug-in.
+  // Start the features of telemetry and of the plug-in.
   const { registry } = endpoint.metrics;
   runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, stack);
   const { findingExporter, checks } = runningMode;

@@ -1,4 +1,4 @@
-/** The only file of the node that names a plug-in. Without the lines that name it, the node runs the whole of telemetry. */
+/** The only file of the node that names a plug-in. Without a plug-in, the node runs all features of telemetry. */
 import * as monitorManifest from '@starling/monitor/manifest';
 import type { PlugIn } from '@starling/telemetry/feature';
 

@@ -1,6 +1,9 @@
 /**
  * What a node knows of a plug-in, such as the monitor. A plug-in brings settings, kinds of records and features, and answers
  * requests to the API. services/node/src/plug-ins.ts names the plug-in, and no other file of the node does.
+ *
+ * A "node with telemetry only" has `STARLING_TELEMETRY_ONLY=true`, and does not start the plug-in. Every other node is
+ * a "full node". Both share one network, so a node with telemetry only still receives the plug-in's records.
  */
 import type { ApiDescription, NodesResponse, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, Now } from '@starling/gossip';
@@ -17,8 +20,9 @@ import type { FeatureBase, FeatureDependencies, RunningFeatures } from './runnin
 export interface PlugIn {
   /** A node with telemetry only reads the manifest, and does not call `load`. */
   readonly manifest: {
-    /** By the name of the kind. */
+    /** The number of each kind of record that the plug-in publishes, by the name of the kind. */
     readonly kindNumbers: Readonly<Record<string, number>>;
+    /** A node with telemetry only accepts these settings, and warns that they have no effect. */
     readonly settingNames: Readonly<Record<string, string>>;
     /** The variable that is read if a setting's own variable is not set, by the name of the setting. */
     readonly settingAliases: Readonly<Record<string, string>>;
@@ -26,16 +30,19 @@ export interface PlugIn {
   readonly load: () => Promise<LoadedPlugIn>;
   /** Loads the routes and schemas. A node with telemetry only needs them to refuse these routes, and for OpenAPI. */
   readonly loadApi: () => Promise<{ readonly apiDescription: ApiDescription }>;
-  /** Loads the handlers with which a node with telemetry only shows the records of full nodes. */
+  /**
+   * Loads the handlers that show the records of full nodes on a node with telemetry only. `logged` returns the
+   * incidents that the node itself has logged, and such a node has none.
+   */
   readonly loadHandlers: () => Promise<{
     readonly commonHandlers: (view: NetworkReader, logged: () => [], clock: { now(): Now }) => PlugInHandlers;
   }>;
 }
 
 export interface LoadedPlugIn {
-  /** The settings of all features that the mode starts, in the order of the reference. */
+  /** The settings of all features that the mode starts, in the order of docs/reference/settings.md. */
   readonly featureSettings: SettingTable;
-  /** Returns the mode with the real clients for the outside world. The client is null without the Kubernetes API. */
+  /** Returns the mode for a real process, as opposed to a test. `kubernetes` is null without the Kubernetes API. */
   readonly openMode: (version: string, kubernetes: KubernetesClient | null) => Promise<NodeMode>;
 }
 
@@ -43,9 +50,12 @@ export interface LoadedPlugIn {
 export interface NodeMode {
   /** The kinds of records that the node announces. */
   readonly kinds: readonly KnownKind[];
-  /** Starts what must run before the first measurement, and adds its stop to the stack. */
+  /**
+   * Starts what must run before the first measurement, and defers its stop on `stack`. The node calls `noteUnread` to
+   * report whether a part of the machine could be read.
+   */
   readonly prepare?: (base: ModeBase, stack: AsyncDisposableStack) => Promise<{ readonly noteUnread: NoteUnread }>;
-  /** Starts the features and the parts that evaluate them, and adds their stops to the stack. @throws StartError */
+  /** Starts the features and the parts that evaluate them, and defers their stops on `stack`. @throws StartError */
   readonly start: (
     base: ModeBase,
     features: RunningFeatures,
@@ -68,7 +78,7 @@ export interface ModeBase extends FeatureBase {
 export interface RunningMode extends Pick<ListOffers, 'checks'> {
   readonly findings?: FindingsReader | undefined;
   readonly findingExporter?: FindingExporter;
-  /** Returns the handlers for a group of clients, who may see only this view. */
+  /** Returns handlers that read only `view`. The API passes the full view, and also a view without peers. */
   readonly plugInHandlers?: ((view: NetworkReader) => PlugInHandlers) | undefined;
   /** Called for each event of the engine, after the features. */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
@@ -78,11 +88,11 @@ export interface RunningMode extends Pick<ListOffers, 'checks'> {
 export interface FindingsReader<Finding = { readonly key: string }> {
   /** Critical findings first, then the oldest. The same array is returned until the findings are computed again. */
   recent(): readonly Finding[];
-  /** Resolves when `recent` shows all that people have written so far. Absent if no write changes the findings. */
+  /** Resolves when `recent` reflects all writes of users so far. Absent if no write changes the findings. */
   refresh?(pause: () => Promise<void>): Promise<void>;
 }
 
-/** The handlers that need code of the plug-in. A node with telemetry only has the three that are named here. */
+/** The handlers that need code of the plug-in. The three named handlers exist on every node. */
 export type PlugInHandlers = Partial<RouteHandlers> &
   Pick<RouteHandlers, 'listEvents' | 'getDecodedRecord'> & {
     /** Answers `/v1/nodes?at=`. */
