@@ -1,6 +1,6 @@
 /** Runs parts of the last release's own benchmark. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { fail } from '../../scripts/setup.ts';
@@ -15,6 +15,8 @@ export function buildLastRelease() {
   if (!isInHistory(lastRelease))
     fail(`The git history lacks release ${lastRelease}. Run git fetch --unshallow, or add --no-baseline.`);
   setup();
+  // The release was built in a temporary folder of mode 700, and the part `big-host` runs its node as the user nobody.
+  chmodSync(releaseFolder, 0o755);
   return released.node;
 }
 
