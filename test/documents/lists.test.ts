@@ -6,7 +6,9 @@ import * as receivers from '../../services/monitor/src/alerting/notifications/re
 
 const services = join(import.meta.dirname, '..', '..', 'services');
 const features = join(services, 'monitor', 'src');
-const commands = join(services, 'cli', 'src', 'commands');
+const foldersWithIndex = ['telemetry/src/measuring/collectors', 'cli/src/commands', 'cli/src/monitor/commands'].map(
+  (folder) => join(services, folder),
+);
 const receiverFolder = join(features, 'alerting', 'notifications', 'receivers');
 
 const contains = (file: string, pattern: RegExp) => existsSync(file) && pattern.test(readFileSync(file, 'utf8'));
@@ -23,7 +25,11 @@ const receiverFiles = readdirSync(receiverFolder).filter((file) =>
 it.each([
   ['node-features.ts', features, featureFiles('node.ts', /export const \w+Feature\b/)],
   ['record-kinds.ts', features, featureFiles('record.ts', /export const \w+Kind\b/)],
-  ['index.ts', commands, readdirSync(commands).filter((file) => /^(?!index)[\w-]+\.ts$/.test(file))],
+  ...foldersWithIndex.map((folder): [string, string, string[]] => [
+    'index.ts',
+    folder,
+    readdirSync(folder).filter((file) => /^(?!index)[\w-]+\.ts$/.test(file)),
+  ]),
   ['index.ts', receiverFolder, receiverFiles],
 ])('%s in %s has a line for each file', (list, folder, files) => {
   const text = readFileSync(join(folder, list), 'utf8');
