@@ -51,16 +51,11 @@ function offsetFromHost(name: string | undefined, unixMs: number): number | unde
 }
 
 function offsetFromNode(name: string | undefined, unixMs: number): number {
-  try {
-    // Intl also knows old names, such as PST, which Temporal rejects.
-    const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
-    return Temporal.Instant.fromEpochMilliseconds(unixMs).toZonedDateTimeISO(timeZone).offsetNanoseconds / 1e6;
-  } catch {
-    return 0;
-  }
+  if (name !== undefined && !isZoneName(name)) return 0;
+  return parseOffset(new Date(unixMs).toLocaleString('en', { timeZone: name, timeZoneName: 'longOffset' })) ?? 0;
 }
 
 function parseOffset(text: string): number | undefined {
-  const [, sign, hours, minutes] = /([+-])(\d\d)(\d\d)\s*$/.exec(text) ?? [];
+  const [, sign, hours, minutes] = /([+-])(\d\d):?(\d\d)\s*$/.exec(text) ?? [];
   return sign === undefined ? undefined : Number(`${sign}60000`) * (60 * Number(hours) + Number(minutes));
 }

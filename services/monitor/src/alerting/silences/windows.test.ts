@@ -54,7 +54,6 @@ it('a window stays closed on other days', async () => {
 it.each([
   ['from: 02:00, to: 04:00', /"timezone" must be/],
   ['from: 02:00, to: 04:00, timezone: BST', /"timezone" must be/],
-  ['from: 02:00, to: 04:00, timezone: SystemV/EST5', /"timezone" must be/],
   ['from: 02:00, to: 04:00, timezone: Europe/Bonn', /"timezone" must be/],
   ['from: 2am, to: 04:00, timezone: UTC', /"from" must be a time/],
   ['days: sun, from: 24:00, to: 02:00, timezone: UTC', /name the next day/],

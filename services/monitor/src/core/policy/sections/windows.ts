@@ -129,9 +129,7 @@ function readTimeZone(node: DocumentNode): string {
   const timeZone = textOf(node)?.trim() ?? '';
   try {
     // Abbreviations are rejected, because they are ambiguous: to Node.js, BST is the time of Bangladesh.
-    // The obsolete zones of System V are rejected, because Temporal does not know them.
-    if (/^(?!SystemV).*\/|^UTC$/i.test(timeZone))
-      return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
+    if (/\/|^UTC$/i.test(timeZone)) return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
   } catch {
     // The error below names the right form.
   }
