@@ -74,7 +74,7 @@ export async function printStatusOfOne(
 function fetchServices(api: MonitorClient, name: string): Promise<ServiceList> {
   return api.ask('listServices', { name }).catch((error: unknown) => {
     if (!(error instanceof UnknownPathError)) throw error;
-    return { services: [], caveats: ['The node is too old to list the services. Ask another node with --from.'] };
+    return { services: [], caveats: ['The node does not list services. Ask a full node with --from.'] };
   });
 }
 
