@@ -35,7 +35,7 @@ function isOutdated(workspace: string): boolean {
   const isUi = workspace === 'ui';
   const result = join(root, workspace, 'dist', isUi ? 'index.html' : 'bundle.js');
   if (!existsSync(result)) return true;
-  const recipe = isUi ? ['ui/index.html', 'ui/vite.config.ts'] : ['scripts'];
+  const recipe = isUi ? ['ui/index.html', 'ui/public', 'ui/vite.config.ts'] : ['scripts'];
   const builtMs = statSync(result).mtimeMs;
   const inputs = new Set([...sourcesOf(workspace), ...recipe, 'package-lock.json']);
   return inputs.values().some((input) => lastChangeMs(join(root, input)) > builtMs);

@@ -6,9 +6,7 @@
  * `dist/bundle.js` starts the service. The code is in the chunks `dist/bundle-*.js`, which `bundle-loader.cjs` loads on
  * first use. The chunks are CommonJS, because `node:vm` has no stable way to give an ES module a code cache.
  *
- * The binaries of the QUIC library stay outside, as the only dependencies of the npm package. Their loader, `@matrixai/quic`,
- * must not be a dependency: it names versions of the binaries that were never published, so `npm ci` would reject a user's
- * lock file. The `overrides` in package.json correct those versions only in a checkout.
+ * The binaries of the QUIC library stay outside, as the only dependencies of the npm package.
  */
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
