@@ -48,7 +48,9 @@ describe('three nodes of `npm start`', () => {
     url = `http://127.0.0.1:${port}`;
     const demo = start(`npm start -- --nodes 3 --port ${port}`);
     const areAllAlive = async (): Promise<boolean> => {
-      const { nodes } = (await (await fetch(`${url}/v1/nodes`)).json()) as NodesResponse;
+      const answer = await fetch(`${url}/v1/nodes`).catch(() => null);
+      if (answer?.ok !== true) return false;
+      const { nodes } = (await answer.json()) as NodesResponse;
       return nodes.filter(({ state }) => state === 'alive').length === names.length;
     };
     await eventually(demo.output, areAllAlive, startDeadlineMs, 500);
@@ -79,8 +81,10 @@ describe('three nodes of `npm start`', () => {
       const { page, complaints } = await openPage(browser, url);
       const graph = page.getByTestId('gossip-graph');
       await graph.locator('canvas').waitFor();
-      for (const name of names) await graph.locator(`[data-machine=${name}]`).waitFor();
-      await page.getByText(/^A record of node-\d reaches all machines in /).waitFor();
+      for (const name of names) await graph.locator(`[data-machine=${name}] a`).waitFor();
+      await page.getByRole('link', { name: 'Network', exact: true }).click();
+      await page.getByLabel('Signed by').selectOption({ label: 'node-2' });
+      await page.getByText(/^A record of node-2 reaches all machines in /).waitFor();
       expect(complaints).toEqual([]);
     },
   );
