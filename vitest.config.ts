@@ -1,6 +1,7 @@
 /** A project says how its tests run, and test/stages.ts says when. A file belongs to the first project that includes it. */
 import { defaultExclude, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { testPath } from './test/support/installed.mjs';
+import { LongestFirst } from './test/support/sequencer.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
@@ -119,6 +120,7 @@ export default defineConfig({
     // Vitest's default of one second is too short for a busy machine.
     expect: { poll: { timeout: 30_000 } },
     setupFiles: ['test/support/cpu-time.ts'],
+    sequence: { sequencer: LongestFirst },
     projects: Object.entries(projects).map(([name, options], index, all) => ({
       extends: true,
       test: {
