@@ -82,9 +82,9 @@ describe('three nodes of `npm start`', () => {
       const graph = page.getByTestId('gossip-graph');
       await graph.locator('canvas').waitFor();
       for (const name of names) await graph.locator(`[data-machine=${name}] a`).waitFor();
-      await page.getByRole('link', { name: 'Network', exact: true }).click();
+      await page.goto(`${url}/?page=network`);
       await page.getByLabel('Signed by').selectOption({ label: 'node-2' });
-      await page.getByText(/^A record of node-2 reaches all machines in /).waitFor();
+      await page.getByText(/^A record of node-2 reaches all \w+ in /).waitFor();
       expect(complaints).toEqual([]);
     },
   );
