@@ -9,7 +9,8 @@ const longestFiles = [
   'test/fleet/{causes,kubernetes,application,circumstances,healthy-week,search/seeds,numbers/oracle}.test.ts',
   'test/protocol/simulation/plans.test.ts',
   'test/processes/{compatibility/mixed-network,integration/partition,ui/page}.test.ts',
-  'test/hosts/{incidents/shop,compose/readme,kubernetes/variants}.test.ts',
+  'test/hosts/{incidents/shop,compose/readme}.test.ts',
+  'test/hosts/kubernetes/{variants,certificates,upgrade}.test.ts',
 ];
 
 export class LongestFirst extends BaseSequencer {
