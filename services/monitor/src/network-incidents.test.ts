@@ -52,7 +52,7 @@ describe('the events of the last week', () => {
 
   it('include what changed since then', async () => {
     pass(60_000);
-    const cpuHigh = { ...{ id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 } } as const;
+    const cpuHigh = { id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 } as const;
     publish({ conditions: [{ ...cpuHigh, sinceMs: now.wallMs - behindMs - 5_000, text: 'CPU is busy' }] });
     pass(10_000);
     apply({ type: 'member-changed', origin: other, state: 'failed', previous: 'alive', incarnation: 1 });
@@ -129,7 +129,11 @@ it('ignores times of a node that are no dates', async () => {
   const incidents = [{ type: 'critical', sinceMs: lastMs, untilMs: null, id: 'disk', text: '/ is full' }] as const;
   const series = { metric: cpu.name, hour: [0.1], day: [], dayMaxima: [] };
   const condition = {
-    ...{ id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 },
+    id: 'cpu',
+    severity: 'warning',
+    metric: 'm',
+    value: 1,
+    threshold: 0,
     text: 'busy',
   } as const;
   for (const timeMs of [0, Number.MAX_SAFE_INTEGER])

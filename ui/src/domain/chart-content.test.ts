@@ -5,7 +5,7 @@ import type { Chart } from './machine-charts.ts';
 const fromMs = 1_800_000_000_000;
 const chart: Chart = {
   ...{ key: '', title: 'Memory', name: 'system.memory.utilization', unit: '1', minTop: 0, isShare: true },
-  ...{ lines: [{ metric: 'm', label: 'used' }] },
+  lines: [{ metric: 'm', label: 'used' }],
 };
 const factsOf = (values: (number | null)[], more: Partial<ChartFacts> = {}): ChartFacts => ({
   period: { fromMs, toMs: fromMs + 30_000 },

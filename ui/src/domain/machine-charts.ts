@@ -147,7 +147,12 @@ function chartOf({ title, lines, topic, collector, minTop }: ChartPlan, metrics:
   const isCpuTime = metricName === 'system.cpu.time';
   const name = isCpuTime ? '' : metricName;
   return {
-    ...{ key: `${title} ${first?.[0] ?? ''}`, title, name, unit, topic, minTop: minTop ?? 0 },
+    key: `${title} ${first?.[0] ?? ''}`,
+    title,
+    name,
+    unit,
+    topic,
+    minTop: minTop ?? 0,
     ...(collector !== undefined && { collector }),
     isCpuTime,
     isShare: minTop === undefined && (isRatio(name, unit) || name.startsWith('starling.pressure.')),

@@ -105,7 +105,14 @@ export function formatQuery({ pastMs, sort, ...state }: PageState, extension?: A
   const { from, view, group, node, metric, search, span, range } = state;
   const fields = {
     page: state.page,
-    ...{ from, view, group, node, metric, search, span, range },
+    from,
+    view,
+    group,
+    node,
+    metric,
+    search,
+    span,
+    range,
     by: state.by,
     filter: state.filter,
     on: state.on,

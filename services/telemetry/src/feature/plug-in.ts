@@ -46,7 +46,7 @@ export interface LoadedPlugIn {
   readonly openMode: (version: string, kubernetes: KubernetesClient | null) => Promise<NodeMode>;
 }
 
-/** What runs in a node between the view and the API: the features of telemetry, alone or with those of a plug-in. */
+/** What runs in a node between the view and the API: the features of telemetry, and of a plug-in if there is one. */
 export interface NodeMode {
   /** The kinds of records that the node announces. */
   readonly kinds: readonly KnownKind[];

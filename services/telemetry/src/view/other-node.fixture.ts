@@ -3,7 +3,11 @@ import type { MetricDefinition } from '@starling/gossip';
 import { createView, other, type ViewFixture } from '../../../../test/support/network-view.ts';
 
 export const cpu: MetricDefinition = {
-  ...{ name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -2 },
+  name: 'system.cpu.utilization',
+  attributes: {},
+  unit: '1',
+  type: 'gauge',
+  exponent: -2,
 };
 export const time: MetricDefinition = {
   name: 'process.cpu.time',

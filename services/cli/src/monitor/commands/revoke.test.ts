@@ -5,8 +5,16 @@ import { makeLeafKey, publicKeyInfoOf } from '../../hosts/keys.ts';
 import { main } from '../../main.ts';
 
 const silence = {
-  ...{ id: '5f0c2a91', node: null, label: null, rule: 'missing', reason: '', by: 'web-3', signer: stolen },
-  ...{ since: time, until: time, findings: [] },
+  id: '5f0c2a91',
+  node: null,
+  label: null,
+  rule: 'missing',
+  reason: '',
+  by: 'web-3',
+  signer: stolen,
+  since: time,
+  until: time,
+  findings: [],
 };
 
 describe('The command revoke', () => {

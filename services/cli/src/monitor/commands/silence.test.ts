@@ -4,7 +4,13 @@ import { main } from '../../main.ts';
 
 const node = 'ab'.repeat(32);
 const silence = {
-  ...{ id: '5f0c2a91', node: 'host-2', label: null, rule: 'missing', reason: 'new disk', by: 'host-1', signer: node },
+  id: '5f0c2a91',
+  node: 'host-2',
+  label: null,
+  rule: 'missing',
+  reason: 'new disk',
+  by: 'host-1',
+  signer: node,
   ...{ since: '2026-12-23T14:00:00.000Z', until: '2026-12-23T16:00:00.000Z', findings: [`${node}/missing`] },
 };
 
