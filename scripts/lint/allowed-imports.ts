@@ -38,7 +38,7 @@ export const adaptersOfFeatures: readonly string[] = [
 export const recordsAndFindings: readonly string[] = [
   '{telemetry,monitor}/**/{record,findings}.ts',
   'telemetry/records/{record-kind,conditions}.ts',
-  'telemetry/history/format/*recap.ts',
+  'telemetry/past/format/*recap.ts',
   'telemetry/doors/{records,kinds}.ts',
   'monitor/{record-kind-list,record-kinds,status-findings}.ts',
   'monitor/core/findings/finder.ts',

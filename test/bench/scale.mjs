@@ -1,5 +1,5 @@
 /** What it costs one real node to be read during an incident in a large network, which `scale/feeder.mjs` plays. */
-import { recentSampleLimits } from '../../services/telemetry/src/view/past/recent-samples.ts';
+import { recentSampleLimits } from '../../services/telemetry/src/past/copies/recent-samples.ts';
 import { inPlayedNetwork, waitForIncident, waitForJoin } from './scale/network.mjs';
 import { pathsToRead } from './scale/reads.mjs';
 

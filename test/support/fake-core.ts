@@ -15,7 +15,7 @@ import {
 } from '@starling/gossip';
 import { type Condition, conditionsKind } from '@starling/telemetry/records';
 import { encodeConditions } from '../../services/telemetry/src/records/conditions.ts';
-import { encodeRecap } from '../../services/telemetry/src/history/format/recap.ts';
+import { encodeRecap } from '../../services/telemetry/src/past/format/recap.ts';
 import { recapKind, type Recap } from '@starling/telemetry/kinds';
 
 export interface MergedRecords {

@@ -1,10 +1,10 @@
 /** Writes the long history of a machine that has run for a year into the data directory of a node. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gaugeNamed } from '../../services/telemetry/src/history/history.fixture.ts';
-import { serializeHistory } from '../../services/telemetry/src/history/history-store.ts';
-import { longHistoryFile } from '../../services/telemetry/src/history/long/long-history.ts';
-import { LongRecorder } from '../../services/telemetry/src/history/long/long-recorder.ts';
+import { gaugeNamed } from '../../services/telemetry/src/past/signed/history.fixture.ts';
+import { serializeHistory } from '../../services/telemetry/src/past/signed/history-store.ts';
+import { longHistoryFile } from '../../services/telemetry/src/past/signed/long/long-history.ts';
+import { LongRecorder } from '../../services/telemetry/src/past/signed/long/long-recorder.ts';
 
 const stepMs = 2 * 3_600_000;
 const dayMs = 86_400_000;

@@ -1,10 +1,10 @@
 /** The features that keep the past of a machine. A node with telemetry only does not load this file. */
 import type { FeatureList } from './feature/feature-list.ts';
 import type { Needs } from './feature/needs.ts';
-import { longHistoryFeature } from './history/long/node.ts';
-import { historyFeature } from './history/node.ts';
+import { longHistoryFeature } from './past/signed/long/node.ts';
+import { historyFeature } from './past/signed/node.ts';
 import { handoverFeature } from './replicated/handover.ts';
-import { seriesFeature } from './series/node.ts';
+import { seriesFeature } from './past/node.ts';
 import { basicFeatures, listFeatures, type TelemetryTable } from './telemetry-features.ts';
 
 /** All features of telemetry, in the order of their starts. */

@@ -1,8 +1,8 @@
 /** The kinds of records whose formats this package defines. A node with telemetry only decodes these kinds. */
-import { monthKind, yearKind } from './history/format/long-recap.ts';
-import { recapKind } from './history/format/recap.ts';
-import { recapDetailKind } from './history/format/recap-detail.ts';
-import { incrementKind } from './history/increment.ts';
+import { monthKind, yearKind } from './past/format/long-recap.ts';
+import { recapKind } from './past/format/recap.ts';
+import { recapDetailKind } from './past/format/recap-detail.ts';
+import { incrementKind } from './past/format/increment.ts';
 import { ephemeralKind } from './members/ephemeral/record.ts';
 import { revocationsAppliedKind, revocationsKind } from './members/revocations/record.ts';
 import { seedsKind } from './members/seeds/record.ts';

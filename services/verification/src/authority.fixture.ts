@@ -24,9 +24,9 @@ import {
   toHex,
   type BundleRecord,
 } from '@starling/gossip';
-import { encodeRecap } from '../../telemetry/src/history/format/recap.ts';
+import { encodeRecap } from '../../telemetry/src/past/format/recap.ts';
 import { incrementKind, type Recap, recapKind, telemetryKinds } from '@starling/telemetry/kinds';
-import type { Increment } from '../../telemetry/src/history/increment.ts';
+import type { Increment } from '../../telemetry/src/past/format/increment.ts';
 import type { RecordCheckInput } from './record-check.ts';
 import { webClusterTagOf } from './signature-check.ts';
 

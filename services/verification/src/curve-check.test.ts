@@ -1,8 +1,8 @@
 import { kinds, type MetricDefinition, encodeDescriptor } from '@starling/gossip/format';
-import { encodeRecap } from '../../telemetry/src/history/format/recap.ts';
+import { encodeRecap } from '../../telemetry/src/past/format/recap.ts';
 import { incrementKind, type Recap, recapKind } from '@starling/telemetry/kinds';
-import { baseOf, makeIncrement } from '../../telemetry/src/history/increment.ts';
-import { Recorder } from '../../telemetry/src/history/recorder.ts';
+import { baseOf, makeIncrement } from '../../telemetry/src/past/format/increment.ts';
+import { Recorder } from '../../telemetry/src/past/signed/recorder.ts';
 import { expect, it } from 'vitest';
 import { type Curve, SignedCurves } from './curve-check.ts';
 import type { SignedBundle } from './signature-check.ts';

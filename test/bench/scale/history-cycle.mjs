@@ -1,7 +1,7 @@
 /** What a node with a full day of history publishes at rest, taken from the publisher of the feature. */
 import { mainMetrics } from '@starling/contract';
 import { recapKind, recapSteps } from '@starling/telemetry/kinds';
-import { HistoryPublisher } from '../../../services/telemetry/src/history/history-publisher.ts';
+import { HistoryPublisher } from '../../../services/telemetry/src/past/signed/history-publisher.ts';
 
 const stepMs = 1_000 * recapSteps.hour.seconds;
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;

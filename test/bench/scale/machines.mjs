@@ -1,7 +1,7 @@
 /** Machines of which only the signed records exist. Each has its own key and certificate, and publishes like a node. */
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import * as gossip from '@starling/gossip';
-import { chooseSeries } from '../../../services/telemetry/src/history/series-choice.ts';
+import { chooseSeries } from '../../../services/telemetry/src/past/signed/series-choice.ts';
 import { rulesKind } from '../../../services/monitor/src/record-kinds.ts';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
 import { cluster } from '../bench-node.mjs';

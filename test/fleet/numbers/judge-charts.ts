@@ -1,6 +1,6 @@
 /** Judges the charts, their CSV files, the gossiped history and the links to a fixed period. */
 import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
-import { maxRoundingFactor } from '../../../services/telemetry/src/history/format/packed-values.ts';
+import { maxRoundingFactor } from '../../../services/telemetry/src/past/format/packed-values.ts';
 import { minSlowReadingInterval } from '../../../services/telemetry/src/measuring/sampler.ts';
 import type { Shown, Transcript } from './play.ts';
 import { gossipIdOf } from './questions.ts';

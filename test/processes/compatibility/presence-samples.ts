@@ -1,5 +1,5 @@
 /** The stall and the forgotten machine that samples.ts stores. */
-import type { FormerNode } from '../../../services/telemetry/src/view/past/former-nodes.ts';
+import type { FormerNode } from '../../../services/telemetry/src/past/copies/former-nodes.ts';
 
 const timeMs = Date.UTC(2027, 0, 15, 8);
 

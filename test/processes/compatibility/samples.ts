@@ -58,10 +58,10 @@ import { programsFile } from '../../../services/monitor/src/core/rules/programs/
 import { programConditionsKind } from '../../../services/monitor/src/core/rules/programs/record.ts';
 import { welcomedFile } from '../../../services/monitor/src/alerting/notifications/welcome.ts';
 import { containerRunsFile } from '../../../services/monitor/src/host/docker/stored.ts';
-import { openHistory } from '../../../services/telemetry/src/history/history.ts';
-import { type HistoryFiles, HistoryStore } from '../../../services/telemetry/src/history/history-store.ts';
+import { openHistory } from '../../../services/telemetry/src/past/signed/history.ts';
+import { type HistoryFiles, HistoryStore } from '../../../services/telemetry/src/past/signed/history-store.ts';
 import { formatIncidents, parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.ts';
-import { LongHistory } from '../../../services/telemetry/src/history/long/long-history.ts';
+import { LongHistory } from '../../../services/telemetry/src/past/signed/long/long-history.ts';
 import { packPolicy, unpackPolicy } from '../../../services/monitor/src/core/policy/packing.ts';
 import { policyEntryKey, policyKind } from '../../../services/monitor/src/core/policy/record.ts';
 import type { ReplicatedKind } from '../../../services/telemetry/src/replicated/entries.ts';
@@ -76,13 +76,13 @@ import {
   encodeRevocations,
   revocationsKind,
 } from '../../../services/telemetry/src/members/revocations/record.ts';
-import { formerNodesFile } from '../../../services/telemetry/src/view/past/former-nodes.ts';
+import { formerNodesFile } from '../../../services/telemetry/src/past/copies/former-nodes.ts';
 import { formerNode, stalls } from './presence-samples.ts';
 import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.ts';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.ts';
 import { cancellationsFile } from '../../../services/monitor/src/alerting/silences/own-cancellations.ts';
-import { removedMachinesFile } from '../../../services/telemetry/src/series/removed-machines.ts';
-import { lossesFile } from '../../../services/telemetry/src/series/store/losses.ts';
+import { removedMachinesFile } from '../../../services/telemetry/src/past/query/removed-machines.ts';
+import { lossesFile } from '../../../services/telemetry/src/past/store/losses.ts';
 import { workloadChangesFile } from '../../../services/monitor/src/kubernetes/workloads/lasting-changes.ts';
 import { usualSharesFile } from '../../../services/monitor/src/traffic/requests/usual-shares.ts';
 import { silence } from './silence-sample.ts';

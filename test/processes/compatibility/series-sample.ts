@@ -1,8 +1,8 @@
 /** The sample of the file `series-0`. The fixture lists the written blocks, each with its position and without its final zeros. */
 import type { StoredFile } from '@starling/runtime';
 import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.ts';
-import { SeriesRecorder } from '../../../services/telemetry/src/series/series-recorder.ts';
-import { SeriesStore } from '../../../services/telemetry/src/series/store/series-store.ts';
+import { SeriesRecorder } from '../../../services/telemetry/src/past/store/series-recorder.ts';
+import { SeriesStore } from '../../../services/telemetry/src/past/store/series-store.ts';
 
 const midnightMs = Date.UTC(2027, 0, 15);
 const minuteMs = 60_000;

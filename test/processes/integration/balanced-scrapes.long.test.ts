@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
-import { counterDelayMs } from '../../../services/telemetry/src/view/past/delayed-counters.ts';
+import { counterDelayMs } from '../../../services/telemetry/src/past/copies/delayed-counters.ts';
 import { isMachineOff, pageAt, type Story, storyOf, type TrueSeries } from '../../fleet/numbers/story.ts';
 import { Dice } from '../../fleet/search/dice.ts';
 import { eventually } from '../../support/eventually.ts';

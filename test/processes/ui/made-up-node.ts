@@ -18,7 +18,7 @@ import {
 } from '@starling/gossip';
 import { type Condition, conditionsKind, type RecordKind } from '@starling/telemetry/records';
 import { encodeConditions } from '../../../services/telemetry/src/records/conditions.ts';
-import { encodeRecap } from '../../../services/telemetry/src/history/format/recap.ts';
+import { encodeRecap } from '../../../services/telemetry/src/past/format/recap.ts';
 import { recapKind, recapSteps } from '@starling/telemetry/kinds';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';

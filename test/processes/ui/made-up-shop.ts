@@ -21,7 +21,7 @@ import type { ServiceCheck } from '../../../services/monitor/src/core/policy/che
 import { type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.ts';
 import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.ts';
 import { expectationsKind } from '../../../services/monitor/src/host/expectations/record.ts';
-import { longSpans, monthKind } from '../../../services/telemetry/src/history/format/long-recap.ts';
+import { longSpans, monthKind } from '../../../services/telemetry/src/past/format/long-recap.ts';
 import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.ts';
 import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.ts';
 import { workloadsKind } from '../../../services/monitor/src/records/kubernetes/workloads-record.ts';

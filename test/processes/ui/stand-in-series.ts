@@ -1,13 +1,13 @@
 /** The real routes of the series on a made-up node. Only the files of the machines are made up, and no question travels. */
 import type { RouteHandlers } from '@starling/contract';
 import { metricId } from '@starling/gossip';
-import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.ts';
-import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.ts';
-import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.ts';
-import type { StepRange } from '../../../services/telemetry/src/series/store/series-file.ts';
-import { Losses } from '../../../services/telemetry/src/series/store/losses.ts';
-import type { SeriesStore } from '../../../services/telemetry/src/series/store/series-store.ts';
-import type { StepValues } from '../../../services/telemetry/src/series/store/step-totals.ts';
+import { seriesHandlers } from '../../../services/telemetry/src/past/query/handlers.ts';
+import { OwnAnswers } from '../../../services/telemetry/src/past/query/own-answers.ts';
+import { encodeQuestion } from '../../../services/telemetry/src/past/query/payloads.ts';
+import type { StepRange } from '../../../services/telemetry/src/past/store/series-file.ts';
+import { Losses } from '../../../services/telemetry/src/past/store/losses.ts';
+import type { SeriesStore } from '../../../services/telemetry/src/past/store/series-store.ts';
+import type { StepValues } from '../../../services/telemetry/src/past/store/step-totals.ts';
 import type { MadeUpSystem } from './made-up-shop.ts';
 import type { MadeUpView } from './made-up-view.ts';
 

@@ -40,8 +40,8 @@ import {
   decodeListAnswer,
   decodeQuestion,
   decodeValuesAnswer,
-} from '../../../services/telemetry/src/series/payloads.ts';
-import { readFilter } from '../../../services/telemetry/src/series/label-filter.ts';
+} from '../../../services/telemetry/src/past/query/payloads.ts';
+import { readFilter } from '../../../services/telemetry/src/past/query/label-filter.ts';
 import { valuesQuestion } from '../vectors/series-vectors.ts';
 import { fuzzRandom, mutate, runCount } from './mutation.ts';
 

@@ -5,12 +5,12 @@
 import type { NodeStatus, SeriesResponse } from '@starling/contract';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
 import type { Rules } from '../../../services/monitor/src/core/rules/rules.ts';
-import { SeriesRecorder } from '../../../services/telemetry/src/series/series-recorder.ts';
+import { SeriesRecorder } from '../../../services/telemetry/src/past/store/series-recorder.ts';
 import { Applications } from '../../../services/monitor/src/host/applications/applications.ts';
-import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.ts';
-import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.ts';
-import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.ts';
-import { startMs, VirtualStore } from '../../../services/telemetry/src/series/series.fixture.ts';
+import { seriesHandlers } from '../../../services/telemetry/src/past/query/handlers.ts';
+import { OwnAnswers } from '../../../services/telemetry/src/past/query/own-answers.ts';
+import { encodeQuestion } from '../../../services/telemetry/src/past/query/payloads.ts';
+import { startMs, VirtualStore } from '../../../services/telemetry/src/past/series.fixture.ts';
 
 export { startMs };
 export const tickSeconds = 5;

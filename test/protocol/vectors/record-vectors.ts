@@ -28,7 +28,7 @@ import {
 } from '@starling/gossip';
 import { conditionsKind } from '@starling/telemetry/records';
 import { encodeConditions } from '../../../services/telemetry/src/records/conditions.ts';
-import { encodeRecap } from '../../../services/telemetry/src/history/format/recap.ts';
+import { encodeRecap } from '../../../services/telemetry/src/past/format/recap.ts';
 import { recapKind } from '@starling/telemetry/kinds';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.ts';
 import { nodeCredential } from './credential-vectors.ts';

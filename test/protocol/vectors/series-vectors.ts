@@ -1,6 +1,6 @@
 /** series.json (docs/MONITOR-RECORDS.md 12.7). */
-import type { Coverage } from '../../../services/telemetry/src/series/coverage.ts';
-import { hashOfName } from '../../../services/telemetry/src/series/lines.ts';
+import type { Coverage } from '../../../services/telemetry/src/past/query/coverage.ts';
+import { hashOfName } from '../../../services/telemetry/src/past/query/lines.ts';
 import {
   encodeListAnswer,
   encodeQuestion,
@@ -8,8 +8,8 @@ import {
   encodeValuesAnswer,
   type ListQuestion,
   type ValuesQuestion,
-} from '../../../services/telemetry/src/series/payloads.ts';
-import { decodeValue, encodeValue } from '../../../services/telemetry/src/series/value-code.ts';
+} from '../../../services/telemetry/src/past/query/payloads.ts';
+import { decodeValue, encodeValue } from '../../../services/telemetry/src/past/store/value-code.ts';
 import { plain, type Plain } from './keys.ts';
 
 export const valuesQuestion: ValuesQuestion = {

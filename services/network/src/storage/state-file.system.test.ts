@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { build } from 'vite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseHistory } from '../../../telemetry/src/history/history-store.ts';
-import { historyFile, recentHistoryFile } from '../../../telemetry/src/history/node.ts';
+import { parseHistory } from '../../../telemetry/src/past/signed/history-store.ts';
+import { historyFile, recentHistoryFile } from '../../../telemetry/src/past/signed/node.ts';
 import { StateFile } from './state-file.ts';
 
 let folder: string;

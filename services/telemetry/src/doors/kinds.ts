@@ -1,5 +1,5 @@
 /** The formats of the history and the signed settings, and the list of kinds. This door runs in a browser. */
-export { longKinds } from '../history/format/long-recap.ts';
+export { longKinds } from '../past/format/long-recap.ts';
 export {
   decodeRecap,
   type Incident,
@@ -7,8 +7,8 @@ export {
   recapKind,
   type RecapSeries,
   recapSteps,
-} from '../history/format/recap.ts';
-export { continueRecap, incrementKind } from '../history/increment.ts';
+} from '../past/format/recap.ts';
+export { continueRecap, incrementKind } from '../past/format/increment.ts';
 export {
   decodeRevocations,
   encodeRevocations,

@@ -36,4 +36,4 @@ export {
   type SeriesReading,
   sitesSource,
   type StoredSeries,
-} from '../series/series.ts';
+} from '../past/series.ts';

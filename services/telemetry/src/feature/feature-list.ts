@@ -1,5 +1,5 @@
 /** The form of a list of features, such as telemetry-features.ts. The node starts whichever list it is given. */
-import type { LongRecap, LongSpan } from '../history/format/long-recap.ts';
+import type { LongRecap, LongSpan } from '../past/format/long-recap.ts';
 import type { ExportedCheck } from '../prometheus/check-exposition.ts';
 import type { FeatureContext, SettingTable, Started } from './feature.ts';
 import type { ListServices, NodeServices } from './needs.ts';

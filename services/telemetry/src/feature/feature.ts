@@ -7,9 +7,9 @@ import type { EngineEvent, MetricDefinition, NodeId, Now, Random } from '@starli
 import type { BundleReference } from '@starling/gossip/format';
 import type { Log, Scheduler, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Certificates } from '@starling/runtime/certificates';
-import type { Recap } from '../history/format/recap.ts';
+import type { Recap } from '../past/format/recap.ts';
 import type { Publish, RecordKind } from '../records/record-kind.ts';
-import type { MeasurementGaps, RecordedValue, SeriesReading } from '../series/series.ts';
+import type { MeasurementGaps, RecordedValue, SeriesReading } from '../past/series.ts';
 import type { Files } from '../machine/files.ts';
 import type { State, StateDeclaration } from './state.ts';
 import type { NamedFacts } from '../records/conditions.ts';

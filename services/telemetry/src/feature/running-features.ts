@@ -22,7 +22,7 @@ import { type IsolatedFeature, type IsolatedParts, startIsolated } from './isola
 import type { Needs, NodeServices } from './needs.ts';
 import type { RecordKind } from '../records/record-kind.ts';
 import { RecordPublisher } from '../records/record-publisher.ts';
-import { SeriesRecorder } from '../series/series-recorder.ts';
+import { SeriesRecorder } from '../past/store/series-recorder.ts';
 import type { NetworkState } from '../view/network-state.ts';
 
 /** What the features need of the parts that exist before the member of the network. */

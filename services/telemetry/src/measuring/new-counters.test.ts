@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SeriesRecorder } from '../series/series-recorder.ts';
+import { SeriesRecorder } from '../past/store/series-recorder.ts';
 import { NewCounters } from './new-counters.ts';
 import { counter } from './reading.ts';
 

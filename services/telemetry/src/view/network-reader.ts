@@ -15,7 +15,7 @@ import type {
 } from '@starling/contract';
 import type { RecordKind } from '../records/record-kind.ts';
 import type { NodeId } from '@starling/gossip';
-import type { Incident } from '../history/format/recap.ts';
+import type { Incident } from '../past/format/recap.ts';
 
 /** Equal steps; all times are Unix times. */
 export interface TimeRange {

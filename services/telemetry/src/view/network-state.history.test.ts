@@ -1,5 +1,5 @@
-import type { Incident, RecapSeries } from '../history/format/recap.ts';
-import { incrementKind } from '../history/increment.ts';
+import type { Incident, RecapSeries } from '../past/format/recap.ts';
+import { incrementKind } from '../past/format/increment.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { other } from '../../../../test/support/network-view.ts';
 import {

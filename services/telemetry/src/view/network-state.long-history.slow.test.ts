@@ -1,8 +1,8 @@
 import { metricId } from '@starling/gossip';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createView, other } from '../../../../test/support/network-view.ts';
-import { dayMs, hourMs, received, VirtualMachine } from '../history/long/long-history.fixture.ts';
-import { longKinds } from '../history/format/long-recap.ts';
+import { dayMs, hourMs, received, VirtualMachine } from '../past/signed/long/long-history.fixture.ts';
+import { longKinds } from '../past/format/long-recap.ts';
 import { readRange } from '../../../node/src/api/time-query.ts';
 
 const metric = metricId(received);

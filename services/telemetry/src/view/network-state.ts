@@ -13,7 +13,7 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
-import type { Recap } from '../history/format/recap.ts';
+import type { Recap } from '../past/format/recap.ts';
 import type { Condition } from '../records/conditions.ts';
 import type { RecordKind } from '../records/record-kind.ts';
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
@@ -30,9 +30,9 @@ import type {
 import { proofOf } from './node-proof.ts';
 import type { NodeRecord } from './node-record.ts';
 import { NodeTable } from './node-table.ts';
-import type { LongRecapReader } from './past/long-past.ts';
-import { NetworkPast, type SharedPast } from './past/network-past.ts';
-import { NodeHistory } from './past/node-history.ts';
+import type { LongRecapReader } from '../past/copies/long-past.ts';
+import { NetworkPast, type SharedPast } from '../past/copies/network-past.ts';
+import { NodeHistory } from '../past/copies/node-history.ts';
 import { nodesOfRemovedPods } from './removed-pods.ts';
 import type { NetworkStateOptions } from './view-options.ts';
 import { ViewUpdater } from './view-updater.ts';

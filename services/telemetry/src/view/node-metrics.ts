@@ -21,8 +21,8 @@ import {
 import type { ReadDescriptor } from './descriptor-reader.ts';
 import type { MetricList } from './metric-registry.ts';
 import type { NodeSources } from './node-sources.ts';
-import { DelayedCounters } from './past/delayed-counters.ts';
-import type { RecentSamples } from './past/recent-samples.ts';
+import { DelayedCounters } from '../past/copies/delayed-counters.ts';
+import type { RecentSamples } from '../past/copies/recent-samples.ts';
 
 /**
  * How many versions of a node's list of metrics are kept. Published values can be decoded only with the list that they

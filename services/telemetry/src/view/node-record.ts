@@ -18,7 +18,7 @@ import {
 import { FeatureRecords } from './feature-records.ts';
 import { NodeMetrics } from './node-metrics.ts';
 import type { NodeSources } from './node-sources.ts';
-import { maxCalmGapMs, maxIdleGapMs } from './past/resample.ts';
+import { maxCalmGapMs, maxIdleGapMs } from '../past/copies/resample.ts';
 
 /** The metric that says how long a node's process has been running. */
 const uptimeMetric = 'process.uptime';

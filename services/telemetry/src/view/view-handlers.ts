@@ -2,7 +2,7 @@
 import { dayMs, type NodesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { PlugInHandlers } from '../feature/plug-in.ts';
-import { readQueryTime } from '../history/query-time.ts';
+import { readQueryTime } from '../past/query/query-time.ts';
 import type { RecordKind } from '../records/record-kind.ts';
 import type { NetworkReader } from './network-reader.ts';
 import { findId, historyDefinitionsOf } from './route-parts.ts';

@@ -17,8 +17,8 @@ import { printableReason } from './event-timeline.ts';
 import { describeIsolation, Isolation } from './isolation.ts';
 import type { NodeRecord } from './node-record.ts';
 import { type NodeTable, podUidLabel } from './node-table.ts';
-import type { NetworkPast } from './past/network-past.ts';
-import type { SampleContext } from './past/recent-samples.ts';
+import type { NetworkPast } from '../past/copies/network-past.ts';
+import type { SampleContext } from '../past/copies/recent-samples.ts';
 import { PeerList } from './peer-list.ts';
 
 /**

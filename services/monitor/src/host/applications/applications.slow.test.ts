@@ -8,7 +8,7 @@ import { findUnusedPatterns } from '../../core/rules/selection.ts';
 import { readPage } from '../../platform/probes/read-page.ts';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { selectSeries } from '../../../../telemetry/src/measuring/selection.ts';
-import { SeriesRecorder } from '../../../../telemetry/src/series/series-recorder.ts';
+import { SeriesRecorder } from '../../../../telemetry/src/past/store/series-recorder.ts';
 import { Applications } from './applications.ts';
 import { openMetricsPage, openTelemetryPage, pythonPage } from './client-pages.fixture.ts';
 import type { Page, Target } from './target.ts';

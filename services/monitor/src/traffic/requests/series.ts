@@ -45,7 +45,7 @@ function bySite(counters: readonly OwnCounter[], measure: Pick<Measure, 'count'>
   return [...groupBy(knowing, ({ name }) => name)];
 }
 
-/** Returns the label `sites` (services/telemetry/src/series/series.ts), or an empty text unless the counters have several sites. */
+/** Returns the label `sites` (services/telemetry/src/past/series.ts), or an empty text unless the counters have several sites. */
 function sharingSitesOf(counters: readonly OwnCounter[]): string {
   const sites = [...new Set(counters.flatMap((counter) => counter.sites))].sort();
   const list = sites.length > 1 ? sites.join() : '';

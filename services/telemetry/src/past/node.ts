@@ -1,0 +1,112 @@
+/**
+ * Gives every service, site and custom metric a past, without a central store.
+ *
+ * The replicated history (signed/) has room for 16 series of a machine, because every node holds it. So each node
+ * keeps a year of up to 2,000 of its own series in files of a fixed size (store/), and the question travels instead of the
+ * data. The node whose API is read asks the machines over the gossip (asker.ts). Each machine answers with its largest lines
+ * and the rest (own-answers.ts). The asker adds the answers up, names the machines that are missing, and fills them in from
+ * the replicated history (handlers.ts). It marks each step that lacks a machine or a series (incomplete.ts). Nothing is sent while nobody asks.
+ *
+ *     starling history --metric starling.service.memory.usage --by service --since 24h
+ */
+import { ageSuffix, formatCount, isTimestamp, unixSecondsOf } from '@starling/contract';
+import { metricId, type Result } from '@starling/gossip';
+import { setting } from '@starling/runtime';
+import { noteBlindSpot } from '../records/blind-spots.ts';
+import type { FeatureContext, Provider } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
+import { decodePageQuestion } from '../replicated/handover-payloads.ts';
+import type { RecordedValue, StoredSeries } from './series.ts';
+import { consumerSettings } from '../machine/settings.ts';
+import { Asker } from './query/asker.ts';
+import { seriesHandlers } from './query/handlers.ts';
+import { OwnAnswers } from './query/own-answers.ts';
+import { RemovedMachines, removedMachinesFile } from './query/removed-machines.ts';
+import { Losses, lossesFile } from './store/losses.ts';
+import { maxSeries, SeriesStore } from './store/series-store.ts';
+
+function readSeriesLimit(text: string): Result<number> {
+  return /^\d{1,4}$/.test(text) && Number(text) <= maxSeries
+    ? { ok: true, value: Number(text) }
+    : { ok: false, reason: `expected a whole number from 0 to ${maxSeries}` };
+}
+
+const settings = {
+  ...consumerSettings,
+  seriesLimit: setting(
+    'SERIES_LIMIT',
+    '2000',
+    readSeriesLimit,
+    'How many series of its machine, services and sites the node keeps for a year, rounded up to a multiple of 200. Each 200 take 5.4 MB of the data directory. Every member can ask for them. `0` keeps none.',
+  ),
+} as const;
+
+export const seriesFeature: Provider<
+  typeof settings,
+  Needs<'handOver' | 'questions' | 'nodesWithout' | 'history' | 'blockStorage' | 'beginLongLoop'>,
+  StoredSeries
+> = {
+  settings,
+  fallbacks: { storedSeries: () => [] },
+  start: async (context) => {
+    const { clock, questions, guard } = context;
+    const { seriesLimit, consumers } = context.settings;
+    const self = context.self.id;
+    const removed = new RemovedMachines(await context.state(removedMachinesFile), () => context.network.statuses());
+    const savedLosses = await context.state(lossesFile);
+    const losses = new Losses(savedLosses.loaded, () => savedLosses.checkpoint?.());
+    const store = new SeriesStore(context.blockStorage, seriesLimit, losses);
+    savedLosses.track(() => store.losses.saved);
+    context.handOver(removedMachinesFile, {
+      current: () => removed.list,
+      adopt: (copies) => {
+        for (const copy of copies) removed.add(copy.filter(({ untilMs }) => untilMs <= clock.now().wallMs));
+      },
+    });
+    const ownAnswers = new OwnAnswers({ ...context, self, store, hidesNames: consumers === 'false' });
+    const asker = new Asker({ ...context, self, ownAnswers });
+    return {
+      handlers: seriesHandlers({ ...context, self, asker, removedMachines: () => removed.list }),
+      offers: {
+        storedSeries: (metric) =>
+          [...store.series].flatMap(({ entry: { name, attributes, unit } }) =>
+            name === metric ? { name, attributes, unit, type: 'gauge' as const } : [],
+          ),
+      },
+      onRecorded: (values, isComplete, gaps) => {
+        const { wallMs, monotonicMs } = clock.now();
+        const stored = values.map((value) => withTimeAsAge(value, wallMs));
+        // All machines use the time of most nodes, so that a machine with a wrong clock fits into a chart.
+        store.record(stored, isComplete, { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs }, gaps);
+        if (isComplete) noteObstacles(context, store);
+      },
+      onEvent: (event, now) => {
+        removed.onEvent(event, now.wallMs);
+        if (event.type !== 'question-received') return asker.onEvent(event);
+        const { question, payload } = event;
+        // The handover answers the questions for a copy of a state.
+        if (decodePageQuestion(payload) !== null) return;
+        guard(async () => questions.answer(question, await ownAnswers.answer(question.asker, payload)));
+      },
+      stop: () => store.close(),
+    };
+  },
+};
+
+/** The store keeps four digits, which cannot tell two Unix times apart. So it gets their age as the metric `NAME:age`. */
+function withTimeAsAge(recorded: RecordedValue, wallMs: number): RecordedValue {
+  if (recorded.value < 1e9 || !isTimestamp(recorded.value, recorded.unit, recorded.metric.name)) return recorded;
+  const metric = { ...recorded.metric, name: recorded.metric.name + ageSuffix, unit: 's' };
+  const value = wallMs / 1_000 - unixSecondsOf(recorded.value);
+  return { ...recorded, id: metricId(metric), metric, unit: metric.unit, value };
+}
+
+function noteObstacles(context: FeatureContext, { obstacles: { refusal, error }, capacity }: SeriesStore): void {
+  const what = 'the past of some series';
+  if (error !== null) noteBlindSpot(context, what, `a file cannot be read or written: ${error}`);
+  else if (refusal === 'no-room')
+    noteBlindSpot(context, what, `the data directory has room for ${formatCount(capacity)} series`, 'series-room');
+  else if (refusal === 'limit')
+    noteBlindSpot(context, what, `the limit is ${formatCount(capacity)} series`, 'series-limit');
+  else noteBlindSpot(context, what, refusal && 'a name and its labels have more than 400 bytes', 'series-limit');
+}

@@ -1,0 +1,304 @@
+/** The payloads of questions about series, and of their answers (PROTOCOL 7.12). A decoder ignores what follows its last field. */
+import { minuteMs } from '@starling/contract';
+import { limits, Reader, Writer } from '@starling/gossip/format';
+import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.ts';
+import type { LabelCondition } from './label-filter.ts';
+import type { Combination } from './metric-traits.ts';
+import { decodeValue, encodeValue, maxCode } from '../store/value-code.ts';
+
+export const questionLimits = {
+  conditions: 32,
+  textBytes: 512,
+  steps: 1_500,
+  lines: 20,
+  /** The values of all lines of an answer. With three bytes for each value, the answer fits `maxAnswerBytes`. */
+  values: 9_600,
+  lineNameBytes: 120,
+  lackingSpans: 32,
+  labelValues: 100,
+  listedMetrics: 1_000,
+} as const;
+
+export type Grouping = { readonly type: 'none' | 'labels' } | { readonly type: 'label'; readonly label: string };
+
+export interface ValuesQuestion {
+  readonly type: 'values';
+  readonly filter: readonly LabelCondition[];
+  readonly metric: string;
+  readonly grouping: Grouping;
+  /** The start and the step are multiples of a minute. */
+  readonly range: { readonly fromMs: number; readonly stepMs: number; readonly steps: number };
+  readonly statistic: 'mean' | 'max';
+  /** Null lets the unit decide. */
+  readonly combine: Combination | null;
+  readonly limit: number;
+  /** The hashes of the names of the wanted lines. If the list is empty, the machine chooses its largest lines. */
+  readonly chosen: readonly number[];
+}
+
+export interface ListQuestion {
+  readonly type: 'list';
+  readonly filter: readonly LabelCondition[];
+  readonly search: string;
+  /** The size that the answer should not exceed. */
+  readonly maxBytes: number;
+}
+
+export type SeriesQuestion = ValuesQuestion | ListQuestion;
+
+export interface Line {
+  readonly name: string;
+  /** The number of series that have a value in the line. */
+  readonly series: number;
+  /** NaN stands for a step without a value. */
+  readonly values: Float64Array;
+  /** The coverage of each step in which the line existed for only a part of the time. */
+  readonly partial?: ReadonlyMap<number, Coverage>;
+  /** In a mean, how many series each step has while the line exists. By default, each step has all series. */
+  readonly weights?: Float64Array;
+}
+
+const lackReasons = ['not-measured', 'limit'] as const;
+
+/** Consecutive steps for which an answer lacks values. */
+export interface LackingSteps {
+  readonly reason: (typeof lackReasons)[number];
+  readonly first: number;
+  readonly count: number;
+}
+
+export interface ValuesAnswer {
+  readonly unit: string;
+  readonly lines: readonly Line[];
+  /** The series of all other lines. Its name is empty. */
+  readonly rest: Line | null;
+  /** Absent if nothing is lacking. */
+  readonly lacking?: readonly LackingSteps[];
+}
+
+export interface ListedLabel {
+  readonly name: string;
+  readonly values: readonly string[];
+  readonly hasMore: boolean;
+}
+
+export interface ListedMetric {
+  readonly name: string;
+  readonly unit: string;
+  readonly series: number;
+  readonly labels: readonly ListedLabel[];
+}
+
+export interface ListAnswer {
+  readonly metrics: readonly ListedMetric[];
+  readonly hasMore: boolean;
+}
+
+/** The first byte of an answer is 0, or else 1 plus the index of a refusal. `old-release` means an unknown question. */
+const refusals = ['busy', 'no-store', 'old-release'] as const;
+export type Refusal = (typeof refusals)[number];
+
+const questionTypes = { values: 1, list: 2 } as const;
+const groupings = ['none', 'label', 'labels'] as const;
+const statistics = ['mean', 'max'] as const;
+const combinations = [null, 'sum', 'mean'] as const;
+const maxMinutes = 2 ** 32 - 1;
+
+const readText = (reader: Reader): string => reader.text(questionLimits.textBytes);
+
+function readList<Item>(reader: Reader, maxItems: number, read: () => Item): Item[] {
+  return Array.from({ length: reader.varintUpTo(maxItems) }, read);
+}
+
+function readChoice<Choice>(reader: Reader, choices: readonly Choice[]): Choice {
+  return choices[reader.varintUpTo(choices.length - 1)] as Choice;
+}
+
+export function encodeQuestion(question: SeriesQuestion): Uint8Array {
+  const writer = new Writer().u8(questionTypes[question.type]).varint(question.filter.length);
+  for (const { label, value, isPrefix } of question.filter) writer.text(label).text(value).u8(Number(isPrefix));
+  if (question.type === 'list') return writer.text(question.search).varint(question.maxBytes).finish();
+  const { metric, grouping, range, statistic, combine, limit, chosen } = question;
+  writer.text(metric).u8(groupings.indexOf(grouping.type));
+  if (grouping.type === 'label') writer.text(grouping.label);
+  writer
+    .varint(range.fromMs / minuteMs)
+    .varint(range.stepMs / minuteMs)
+    .varint(range.steps);
+  writer.u8(statistics.indexOf(statistic)).u8(combinations.indexOf(combine)).u8(limit).varint(chosen.length);
+  return chosen.reduce((list, hash) => list.varint(hash), writer).finish();
+}
+
+/** Returns null for a malformed question, and for a type of a later release. */
+export function decodeQuestion(payload: Uint8Array): SeriesQuestion | null {
+  const reader = new Reader(payload);
+  const type = reader.u8();
+  const filter = readList(reader, questionLimits.conditions, () => ({
+    label: readText(reader),
+    value: readText(reader),
+    isPrefix: reader.varintUpTo(1) === 1,
+  }));
+  let question: SeriesQuestion | null = null;
+  if (type === questionTypes.values) question = readValuesQuestion(reader, filter);
+  if (type === questionTypes.list)
+    question = { type: 'list', filter, search: readText(reader), maxBytes: reader.varint() };
+  return reader.failed ? null : question;
+}
+
+function readValuesQuestion(reader: Reader, filter: readonly LabelCondition[]): ValuesQuestion | null {
+  const metric = readText(reader);
+  const type = readChoice(reader, groupings);
+  const grouping: Grouping = type === 'label' ? { type, label: readText(reader) } : { type };
+  const range = {
+    fromMs: minuteMs * reader.varintUpTo(maxMinutes),
+    stepMs: minuteMs * reader.varintUpTo(maxMinutes),
+    steps: reader.varintUpTo(questionLimits.steps),
+  };
+  const statistic = readChoice(reader, statistics);
+  const combine = readChoice(reader, combinations);
+  const limit = reader.varintUpTo(questionLimits.lines);
+  const chosen = readList(reader, limit, () => reader.varintUpTo(2 ** 32 - 1));
+  const isValid =
+    range.stepMs > 0 && range.steps > 0 && limit > 0 && range.steps * (limit + 1) <= questionLimits.values;
+  return isValid ? { type: 'values', filter, metric, grouping, range, statistic, combine, limit, chosen } : null;
+}
+
+export function encodeRefusal(refusal: Refusal): Uint8Array {
+  return Uint8Array.of(1 + refusals.indexOf(refusal));
+}
+
+/** Each value is the difference of its code from the previous code, which mostly takes one or two bytes. */
+function writeValues(writer: Writer, values: Float64Array): void {
+  let previous = 0;
+  for (const value of values) {
+    const code = encodeValue(value);
+    writer.svarint(code - previous);
+    previous = code;
+  }
+}
+
+function readValues(reader: Reader, steps: number): Float64Array {
+  let code = 0;
+  return new Float64Array(steps).map(() => {
+    code += reader.svarint();
+    if (code < 0 || code > maxCode) reader.fail();
+    return reader.failed ? Number.NaN : decodeValue(code);
+  });
+}
+
+export function encodeValuesAnswer({ unit, lines, rest, lacking = [] }: ValuesAnswer): Uint8Array {
+  const writer = new Writer().u8(0).text(unit).varint(lines.length);
+  for (const { name, series, values } of lines) writeValues(writer.text(name).varint(series), values);
+  writer.varint(rest?.series ?? 0);
+  if (rest !== null) writeValues(writer, rest.values);
+  const all = rest === null ? lines : [...lines, rest];
+  if (lacking.length === 0 && all.every(({ partial, weights }) => !partial && !weights)) return writer.finish();
+  writer.varint(lacking.length);
+  for (const { reason, first, count } of lacking) writer.u8(lackReasons.indexOf(reason)).varint(first).varint(count);
+  for (const line of all) {
+    const presence = encodePresence(line);
+    if (writer.length + presence.length > limits.maxAnswerBytes) break;
+    writer.bytes(presence);
+  }
+  return writer.finish();
+}
+
+function encodePresence({ partial = new Map<number, Coverage>(), weights }: Line): Uint8Array {
+  const writer = new Writer().varint(partial.size);
+  for (const [step, coverage] of partial) {
+    const spans = withinSpanLimit(coverage);
+    writer.varint(step).varint(spans.length);
+    for (const [from, to] of spans) writer.varint(from).varint(to - from - 1);
+  }
+  writer.u8(Number(weights !== undefined));
+  if (weights !== undefined) writeValues(writer, weights);
+  return writer.finish();
+}
+
+/** A line without its presence covers each step wholly. */
+function withPresence(reader: Reader, line: Line): Line {
+  if (reader.remaining === 0) return line;
+  const steps = line.values.length;
+  const readSpan = (): CoveredSpan => {
+    const from = reader.varintUpTo(wholeSpan - 1);
+    return [from, from + 1 + reader.varintUpTo(wholeSpan - 1 - from)];
+  };
+  const readStep = (): [number, Coverage] => [
+    reader.varintUpTo(steps - 1),
+    unionOf(readList(reader, maxSpans, readSpan)),
+  ];
+  const partial = new Map(readList(reader, steps, readStep));
+  const weights = reader.varintUpTo(1) === 1 ? readValues(reader, steps) : undefined;
+  return { ...line, ...(partial.size > 0 && { partial }), ...(weights && { weights }) };
+}
+
+/** Returns null for a malformed answer. */
+function decodeAnswer<Answer>(payload: Uint8Array, read: (reader: Reader) => Answer): Answer | Refusal | null {
+  const reader = new Reader(payload);
+  const status = reader.u8();
+  const answer = status === 0 ? read(reader) : (refusals[status - 1] ?? null);
+  return reader.failed ? null : answer;
+}
+
+const maxSeriesCount = 1_000_000;
+
+export function decodeValuesAnswer(
+  payload: Uint8Array,
+  { range, limit }: ValuesQuestion,
+): ValuesAnswer | Refusal | null {
+  return decodeAnswer(payload, (reader): ValuesAnswer => {
+    const unit = readText(reader);
+    const lines = readList(reader, limit, () => ({
+      name: reader.text(questionLimits.lineNameBytes),
+      series: reader.varintUpTo(maxSeriesCount),
+      values: readValues(reader, range.steps),
+    }));
+    const series = reader.varintUpTo(maxSeriesCount);
+    const rest = series === 0 ? null : { name: '', series, values: readValues(reader, range.steps) };
+    if (reader.remaining === 0) return { unit, lines, rest };
+    const lacking = readList(reader, questionLimits.lackingSpans, () => readLackingSteps(reader, range.steps));
+    return {
+      unit,
+      lines: lines.map((line) => withPresence(reader, line)),
+      rest: rest && withPresence(reader, rest),
+      ...(lacking.length > 0 && { lacking }),
+    };
+  });
+}
+
+function readLackingSteps(reader: Reader, steps: number): LackingSteps {
+  // A later release may know further reasons.
+  const reason = lackReasons[reader.u8()] ?? 'not-measured';
+  const first = reader.varintUpTo(steps);
+  return { reason, first, count: reader.varintUpTo(steps - first) };
+}
+
+export function encodeListAnswer({ metrics, hasMore }: ListAnswer): Uint8Array {
+  const writer = new Writer().u8(0).u8(Number(hasMore)).varint(metrics.length);
+  for (const { name, unit, series, labels } of metrics) {
+    writer.text(name).text(unit).varint(series).varint(labels.length);
+    for (const label of labels) {
+      writer.text(label.name).u8(Number(label.hasMore)).varint(label.values.length);
+      for (const value of label.values) writer.text(value);
+    }
+  }
+  return writer.finish();
+}
+
+export function decodeListAnswer(payload: Uint8Array): ListAnswer | Refusal | null {
+  return decodeAnswer(payload, (reader): ListAnswer => {
+    const readLabel = (): ListedLabel => ({
+      name: readText(reader),
+      hasMore: reader.varintUpTo(1) === 1,
+      values: readList(reader, questionLimits.labelValues, () => readText(reader)),
+    });
+    const hasMore = reader.varintUpTo(1) === 1;
+    const metrics = readList(reader, questionLimits.listedMetrics, () => ({
+      name: readText(reader),
+      unit: readText(reader),
+      series: reader.varintUpTo(maxSeriesCount),
+      labels: readList(reader, questionLimits.conditions, readLabel),
+    }));
+    return { metrics, hasMore };
+  });
+}

@@ -1,0 +1,201 @@
+/**
+ * Adds up stored rows into the steps of a chart. A day of 200 series has 288,000 values, so the loops here are small and
+ * use only typed arrays, which lets V8 compile them within the first rows.
+ */
+import {
+  type Coverage,
+  isWhole,
+  wholeSpan,
+  joinCoverages,
+  type MeasuredWindow,
+  shareOf,
+  whole,
+  type Window,
+} from '../query/coverage.ts';
+import { decodeValue, missingCode } from './value-code.ts';
+import type { PartialSlots } from './coverage-block.ts';
+import { type Entry, maximumCodeAt, meanCodeAt, minFirstRowMs, minuteMs, slotsPerFile } from './layout.ts';
+import { coveredSecondsOf, type Row } from './open-interval.ts';
+
+export type Statistic = 'mean' | 'max';
+
+/** Equal steps. The start and the step are multiples of a minute. */
+export interface StepRange {
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly steps: number;
+}
+
+export interface StepValues {
+  /** The mean or the maximum of the time in which the series existed. NaN stands for a step without a value. */
+  readonly values: Float64Array;
+  /** The coverage of each step that has a value, if the series existed for only a part of that step. */
+  readonly partial: ReadonlyMap<number, Coverage>;
+}
+
+/** The steps in which a file begins within a range. The first row of a store also has the values of a short minute before it. */
+export interface Beginning {
+  readonly rowStep: number;
+  readonly valueStep: number;
+}
+
+interface AddedRow extends MeasuredWindow {
+  readonly sequence: number;
+  /** Has a 1 for each wanted series that existed in the row. */
+  readonly present: Uint8Array;
+  readonly partial: PartialSlots;
+}
+
+/** A step counts as measured if it lacks less than both: a restart of the node, and a twentieth of the step's time so far. */
+const negligible = { seconds: 45, share: 0.05 } as const;
+
+type WantedSeries = Entry & { readonly slot: number };
+
+export class StepTotals {
+  /** True if the file has rows from before the range. */
+  hasEarlierRows = false;
+  /** The Unix time of the file's first measurement, if that time is known. A crash may have lost the first rows. */
+  beganAtMs = Number.POSITIVE_INFINITY;
+  readonly #range: StepRange;
+  readonly #isMaximum: boolean;
+  /** The weighted sums or the maxima. The values of one step lie side by side, as they do in a row. */
+  readonly #totals: Float64Array;
+  readonly #weights: Float32Array;
+  /** For how long each series existed without a value; null until there is such a time. */
+  #unknownSeconds: Float32Array | null = null;
+  /** The Unix time at which the measurements of the range begin. */
+  #firstMs = Number.POSITIVE_INFINITY;
+  readonly #measuredSeconds: Float64Array;
+  /** The rows of each step, sorted by time. */
+  readonly #rows: AddedRow[][];
+  readonly #slots: Uint8Array;
+  readonly #firstSequences: Uint32Array;
+
+  constructor(wanted: readonly WantedSeries[], range: StepRange, statistic: Statistic) {
+    const { steps } = range;
+    this.#range = range;
+    this.#isMaximum = statistic === 'max';
+    this.#totals = new Float64Array(wanted.length * steps).fill(this.#isMaximum ? Number.NEGATIVE_INFINITY : 0);
+    this.#weights = new Float32Array(wanted.length * steps);
+    this.#measuredSeconds = new Float64Array(steps);
+    this.#rows = Array.from({ length: steps }, () => []);
+    this.#slots = Uint8Array.from(wanted, ({ slot }) => slot);
+    this.#firstSequences = Uint32Array.from(wanted, ({ firstSequence }) => firstSequence);
+  }
+
+  /** The first step in which the file has a row, or the number of steps if it has no row. */
+  get firstMeasuredStep(): number {
+    const step = this.#measuredSeconds.findIndex((seconds) => seconds > 0);
+    return step === -1 ? this.#measuredSeconds.length : step;
+  }
+
+  get beginning(): Beginning {
+    const { fromMs, stepMs } = this.#range;
+    const rowStep = this.firstMeasuredStep;
+    return { rowStep, valueStep: Math.max(0, Math.min(rowStep, Math.floor((this.#beginsAtMs - fromMs) / stepMs))) };
+  }
+
+  get #beginsAtMs(): number {
+    return Math.min(this.beganAtMs, this.#firstMs);
+  }
+
+  /** @param window the Unix times that the row stands for */
+  addRow({ bytes, header, partial }: Row, window: Window): void {
+    const step = Math.floor((window.from - this.#range.fromMs) / this.#range.stepMs);
+    const rows = this.#rows[step];
+    if (rows === undefined) return;
+    this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds, firstCoveredMs(window, bytes, partial));
+    const totals = this.#totals;
+    const weights = this.#weights;
+    const slots = this.#slots;
+    const present = new Uint8Array(slots.length);
+    rows.push({ ...window, seconds: header.seconds, sequence: header.sequence, present, partial });
+    if (window.from <= (rows.at(-2)?.from ?? 0)) rows.sort((a, b) => a.from - b.from || a.sequence - b.sequence);
+    this.#measuredSeconds[step] = (this.#measuredSeconds[step] as number) + header.seconds;
+    for (let i = 0, at = step * slots.length; i < slots.length; i++, at++) {
+      const slot = slots[i] as number;
+      if (header.sequence < (this.#firstSequences[i] as number) || maximumCodeAt(bytes, slot) === missingCode) continue;
+      present[i] = 1;
+      const coverage = partial.size === 0 ? undefined : partial.get(slot);
+      const seconds = coverage ? coveredSecondsOf(header.seconds, window, shareOf(coverage)) : header.seconds;
+      const meanCode = meanCodeAt(bytes, slot);
+      if (meanCode === missingCode) {
+        this.#addUnknown(at, seconds);
+        continue;
+      }
+      weights[at] = (weights[at] as number) + seconds;
+      totals[at] = this.#isMaximum
+        ? Math.max(totals[at] as number, decodeValue(maximumCodeAt(bytes, slot)))
+        : (totals[at] as number) + decodeValue(meanCode) * seconds;
+    }
+  }
+
+  #addUnknown(at: number, seconds: number): void {
+    const unknown = (this.#unknownSeconds ??= new Float32Array(this.#weights.length));
+    unknown[at] = (unknown[at] as number) + seconds;
+  }
+
+  /** Returns the values of one wanted series. */
+  valuesOf(index: number): StepValues {
+    const values = new Float64Array(this.#measuredSeconds.length).fill(Number.NaN);
+    const partial = new Map<number, Coverage>();
+    const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
+    for (let step = 0, at = index; step < values.length; step++, at += this.#slots.length) {
+      const weight = this.#weights[at] as number;
+      if (weight === 0) continue;
+      values[step] = (this.#totals[at] as number) / (this.#isMaximum ? 1 : weight);
+      const isThroughout = step !== firstStep && this.#existsThroughout(index, step);
+      const coverage = isThroughout ? whole : this.#coverageOf(index, step, step === firstStep);
+      if (!isWhole(coverage)) partial.set(step, coverage);
+    }
+    return { values, partial };
+  }
+
+  #existsThroughout(index: number, step: number): boolean {
+    const slot = this.#slots[index] as number;
+    for (const { present, partial } of this.#rows[step] ?? [])
+      if (present[index] === 0 || (partial.size > 0 && partial.has(slot))) return false;
+    return true;
+  }
+
+  #coverageOf(index: number, step: number, isFirst: boolean): Coverage {
+    const from = this.#range.fromMs + step * this.#range.stepMs;
+    const coverageIn = ({ present, partial }: AddedRow): Coverage | undefined =>
+      present[index] === 1 ? (partial.get(this.#slots[index] as number) ?? whole) : undefined;
+    return joinCoverages({ from, to: from + this.#range.stepMs }, this.#rows[step] ?? [], coverageIn, isFirst);
+  }
+
+  /**
+   * Marks the steps in which the node did not measure, or in which a wanted series existed without a value.
+   * @param untilMs the Unix time of the last measurement
+   * @param isFirstFile false for a file that the node has added when its other files were full
+   */
+  markUnmeasured(unmeasured: Uint8Array, untilMs: number, isFirstFile: boolean): void {
+    const { fromMs, stepMs, steps } = this.#range;
+    const count = this.#slots.length;
+    // The step in which a file begins has the mean of the time since that beginning.
+    const beginsAtMs = this.hasEarlierRows ? Number.NEGATIVE_INFINITY : this.#beginsAtMs;
+    const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
+    for (let step = 0; step < steps; step++) {
+      const startMs = fromMs + step * stepMs;
+      const endMs = Math.min(startMs + stepMs, untilMs);
+      const isBeforeNode = isFirstFile && startMs + stepMs <= beginsAtMs && startMs < untilMs;
+      // The first row may also have the seconds of a short minute before its step.
+      const sinceMs = Math.max(beginsAtMs, step === firstStep ? startMs - minFirstRowMs : startMs);
+      const absentSeconds = (endMs - sinceMs) / 1_000 - (this.#measuredSeconds[step] as number);
+      const limit = Math.max(negligible.seconds, (negligible.share * (endMs - sinceMs)) / 1_000);
+      const unknown = this.#unknownSeconds?.subarray(step * count, (step + 1) * count) ?? [];
+      if (isBeforeNode || Math.max(0, absentSeconds) + Math.max(0, ...unknown) > limit) unmeasured[step] = 1;
+    }
+  }
+}
+
+/** The first half hour and the first day of a file may have an outage, so only their coverages tell when they began. */
+function firstCoveredMs({ from, to }: Window, bytes: Uint8Array, partial: PartialSlots): number {
+  // A coverage counts the first minute in full. That error is negligible in a half hour, but not in a row of one minute.
+  if (to - from <= minuteMs) return Number.POSITIVE_INFINITY;
+  let units = Number.POSITIVE_INFINITY;
+  for (let slot = 0; slot < slotsPerFile && units > 0; slot++)
+    if (maximumCodeAt(bytes, slot) !== missingCode) units = Math.min(units, partial.get(slot)?.[0]?.[0] ?? 0);
+  return from + ((to - from) * units) / wholeSpan;
+}
