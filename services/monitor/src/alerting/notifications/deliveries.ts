@@ -6,7 +6,7 @@ import type { FinderView } from '../../core/findings/finder.ts';
 import type { Notified } from '../../records/notification-records.ts';
 import type { ReceiptsRecord } from '../common/receipts-record.ts';
 import { channelIdOf, receiverNameOf } from './addresses.ts';
-import { alertCounters } from './problem-news.ts';
+import { alertCounters } from './problem-counters.ts';
 import { lacksAlert, receiptKeysOf, Receipts } from './receipts.ts';
 import { accepts, type Addressee, addresseesOf } from './recipients.ts';
 import { keyOf, leftOutKeyOf, maxProblems } from './told-counts.ts';

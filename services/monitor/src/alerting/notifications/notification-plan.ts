@@ -21,7 +21,9 @@ import {
 import { affectedLinesOf, itemOf, lateItemOf } from './item.ts';
 import { type IncidentSummary, type MessageItem, readNote } from './message.ts';
 import { MissedFaults } from './missed-faults.ts';
-import { announcedHarmOf, type KnownProblem, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.ts';
+import type { KnownProblem } from './known-problem.ts';
+import { maxLagMs, ProblemNews } from './problem-news.ts';
+import { announcedHarmOf, replacedCausesOf } from './replaced-leads.ts';
 import { followUps, type Reason } from './reason.ts';
 import type { Addressee } from './recipients.ts';
 import type { Routing } from './routing.ts';
@@ -250,8 +252,8 @@ export class NotificationPlan {
     for (const incident of this.#incidents()) {
       const { cause, victims } = incident;
       shareSpacing(incident);
-      cause.planAsCause(victims, senders.routing, nowMs);
-      for (const victim of victims) victim.planAsVictim(cause, nowMs);
+      cause.plan.asCause(victims, senders.routing, nowMs);
+      for (const victim of victims) victim.plan.asVictim(cause, nowMs);
       const awaitsCause = cause.finding.awaitsCause === true;
       const awaitsOthers = holds(absenceAwaitsLateNodes, { cause: cause.finding, hasLateNodes }, this.#exceptions);
       const awaitsHarm = [warningAwaitsConfirmation, lostPlaceAwaitsItsChecks].some((exception) =>
@@ -384,7 +386,7 @@ export class NotificationPlan {
 }
 
 /** Returns the remark that tells people why they get the message. */
-function noteOf(reason: Reason, { flapping, formerCauseState }: ProblemNews): MessageItem['note'] {
+function noteOf(reason: Reason, { flapping, plan: { formerCauseState } }: ProblemNews): MessageItem['note'] {
   if (reason === 'outlasted' && (formerCauseState === 'unknown' || formerCauseState === 'inhibited'))
     return 'cause-unseen';
   if (reason === 'outlasted' && formerCauseState === 'firing') return 'cause-ruled-out';

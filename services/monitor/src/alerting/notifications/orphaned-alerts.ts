@@ -17,7 +17,7 @@ import type { Needs } from '../../core/feature/needs.ts';
 import { isTransient } from '../../core/findings/finding-kinds.ts';
 import type { LoggedIncident } from '../../core/incidents/incident.ts';
 import { notificationsKind } from '../../records/notification-records.ts';
-import type { KnownProblem } from './problem-news.ts';
+import type { KnownProblem } from './known-problem.ts';
 import { type CountsByKey, keyOf, ToldCounts } from './told-counts.ts';
 
 type Context = FeatureContext & Needs<'handOver' | 'loggedIncidents'>;

@@ -4,7 +4,7 @@ import { type Finding, inState } from '@starling/monitor/api';
 import type { OwnNode } from '@starling/telemetry/feature';
 import { completeFinding } from '../../core/findings/finder.ts';
 import type { Notification } from './message.ts';
-import type { KnownProblem } from './problem-news.ts';
+import type { KnownProblem } from './known-problem.ts';
 import type { SenderView } from './sender-view.ts';
 
 /** The sender that has reported this node as missing may be gone itself, and only that sender knew the finding. */

@@ -3,7 +3,7 @@ import { toHex } from '@starling/gossip';
 import type { Outlet, Outlets } from './outlets.ts';
 import { maxStoredProblems, type StoredState } from './stored-state.ts';
 import type { ToldCounts } from './told-counts.ts';
-import type { KnownProblem } from './problem-news.ts';
+import type { KnownProblem } from './known-problem.ts';
 
 export class StateChanges {
   /** A fingerprint of the state that was last returned. */

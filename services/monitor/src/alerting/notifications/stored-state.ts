@@ -9,7 +9,7 @@ import type { Receipt } from '../common/receipts-record.ts';
 import { serverOf, type SinkIdentity } from './addresses.ts';
 import type { QueuedItem } from './delivery-queue.ts';
 import { type CountsByKey, keyOf } from './told-counts.ts';
-import type { KnownProblem } from './problem-news.ts';
+import type { KnownProblem } from './known-problem.ts';
 
 export interface StoredState {
   readonly counts: CountsByKey;
