@@ -7,20 +7,6 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: privileged
 ---
-apiVersion: scheduling.k8s.io/v1
-kind: PriorityClass
-metadata:
-  name: "starling.starling"
-  labels:
-    app.kubernetes.io/component: node
-    app.kubernetes.io/instance: starling
-    app.kubernetes.io/name: starling
-    app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.11.0
-description: A full machine must still have its node, and evict it last.
-# The highest value below the classes of Kubernetes itself, which some providers reserve by a quota.
-value: 1000000000
----
 # Outside kube-system, GKE admits critical pods only if a quota covers them. This quota is not meant to limit anything.
 apiVersion: v1
 kind: ResourceQuota

@@ -54,10 +54,10 @@ async function complaintsAbout({ platform, level, options = [], privileged = [] 
   );
   expect(pods).toHaveLength(2);
   const classes = objects.filter(({ kind }) => kind === 'PriorityClass');
-  await apply(...classes);
+  if (classes.length > 0) await apply(...classes);
   const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [...objects, ...pods] });
   const { status, stderr } = await run('kubectl', ['apply', '--dry-run=server', '--filename', '-'], list);
-  await kubectl(['delete', 'priorityclass', ...classes.map(({ metadata }) => metadata.name)]);
+  for (const { metadata } of classes) await kubectl(['delete', 'priorityclass', metadata.name]);
   return status === 0 ? '' : stderr;
 }
 

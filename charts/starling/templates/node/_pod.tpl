@@ -80,7 +80,7 @@ entrances: {{ $node.entrances | default $node.workloads | default "notify" }}
 {{- end }}
 {{- end -}}
 
-{{/* The name of the PriorityClass that the chart creates, if it does. The dot is as in machine-role.yaml. */}}
+{{/* If the chart chooses the priority of the nodes: the name of the PriorityClass that it creates without `node.critical`. The dot is as in machine-role.yaml. */}}
 {{- define "starling.ownPriorityClass" -}}
 {{- $node := .Values.node -}}
 {{- if and $node.createPriorityClass $node.machineLabels (eq $node.kind "DaemonSet") (not $node.priorityClassName) -}}
@@ -532,7 +532,9 @@ spec:
         {{- if $node.rules }}
         - {name: rules, mountPath: /etc/starling/rules, readOnly: true}
         {{- end }}
+        {{- if not $node.telemetryOnly }}
         - {name: policy, mountPath: /etc/starling/policy, readOnly: true}
+        {{- end }}
         {{- if (($node.checks).caConfigMap).name }}
         - {name: checks-ca, mountPath: /etc/starling/checks-ca, readOnly: true}
         {{- end }}
@@ -582,8 +584,10 @@ spec:
     - name: rules
       configMap: {name: "{{ include "starling.fullname" . }}-rules"}
     {{- end }}
+    {{- if not $node.telemetryOnly }}
     - name: policy
       configMap: {name: "{{ include "starling.fullname" . }}-policy"}
+    {{- end }}
     {{- with (($node.checks).caConfigMap).name }}
     - name: checks-ca
       configMap: {name: {{ . | quote }}}

@@ -1,4 +1,5 @@
 {{- /* The ConfigMap exists even without a policy, so that the first policy restarts no pod either. */ -}}
+{{- if not .Values.node.telemetryOnly }}
 {{- $policy := default dict .Values.policy }}
 apiVersion: v1
 kind: ConfigMap
@@ -18,3 +19,4 @@ data:
   {{- /* Helm reads the key `on` as `true`. */}}
   policy: {{ toPrettyJson $policy | replace " \"true\": {" " \"on\": {" | quote }}
   {{- end }}
+{{- end }}
