@@ -1,6 +1,6 @@
-# skaffold dev                     builds and installs, again at every change; the page is at http://127.0.0.1:8080
+# skaffold dev                     builds and installs five pods, again at every change; the page is at http://127.0.0.1:8080
 # skaffold dev -p cert-manager     installs cert-manager first
-# skaffold dev -p dev              debug logs, three nodes on any number of machines
+# skaffold dev -p dev              debug logs
 apiVersion: skaffold/v4beta13
 kind: Config
 metadata:
@@ -23,6 +23,7 @@ deploy:
         skipBuildDependencies: true
         skipTests: true
         wait: true
+        valuesFiles: [charts/starling/values-pods.yaml]
         setValues:
           image.registry: ""
         # Helm would take the tag 1234567 for a number, so a pushed image's digest is appended. A local image has a long id as its tag.
@@ -40,9 +41,6 @@ portForward:
 profiles:
   - name: dev
     patches:
-      - op: add
-        path: /deploy/helm/releases/0/setValues/node.kind
-        value: StatefulSet
       - op: add
         path: /deploy/helm/releases/0/setValues/node.logLevel
         value: debug

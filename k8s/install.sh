@@ -3,6 +3,9 @@
 #
 #   k8s/install.sh [REGISTRY] [options of helm]
 #
+# A new release is five gossiping pods, or one node on each machine with `--values charts/starling/values-machines.yaml`.
+# An existing release keeps its values.
+#
 # The images are pushed to REGISTRY, such as registry.example.com/team. Clusters of kind, k3d and minikube need none, nor do those
 # that share the images of Docker. NAMESPACE (starling) and BUILDER (docker; also podman) can be set.
 # The images are built for the CPUs of the cluster's machines, or for PLATFORMS, such as linux/amd64,linux/arm64.
@@ -35,8 +38,8 @@ platforms=${PLATFORMS:-$(cluster_platforms)}
 [[ $registry != localhost || $platforms != *,* ]] ||
   fail "Images for several CPUs ($platforms) need a registry. Name one: $0 registry.example.com/team"
 
-archive=$(mktemp)
-trap 'rm -f "$archive"' EXIT
+archive=$(mktemp) errors=$(mktemp)
+trap 'rm -f "$archive" "$errors"' EXIT
 deliver() { # image
   if [ "$registry" != localhost ]; then "$builder" push "$1"; return; fi
   case $context in
@@ -71,10 +74,22 @@ for target in node ui; do build_and_deliver $target "$registry/starling-$target:
 kubectl get namespace "$namespace" >/dev/null 2>&1 || kubectl create namespace "$namespace"
 # A level that somebody has chosen stays. If the pods cannot start under that level, the chart says what to change.
 level=$(kubectl get namespace "$namespace" --output 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')
-[[ -n $level || $* =~ node\.(access=pod|hostAccess=false)|values-autopilot\.yaml ]] ||
+if [[ -z $level && $* =~ values-machines\.yaml && ! $* =~ node\.(access=pod|hostAccess=false)|values-autopilot\.yaml ]]; then
   kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=privileged
-helm upgrade --install starling "$root/charts/starling" --namespace "$namespace" --reset-then-reuse-values \
-  --set-string "image.registry=$registry,image.node.tag=$tag,image.ui.tag=$tag" "$@"
+fi
+
+upgrade() { # options of helm
+  helm upgrade starling "$root/charts/starling" --namespace "$namespace" --reset-then-reuse-values \
+    --set-string "image.registry=$registry,image.node.tag=$tag,image.ui.tag=$tag" "$@"
+}
+# Only Helm knows whether the release exists, because the options may name another namespace or cluster.
+if upgrade "$@" 2>"$errors"; then
+  cat "$errors" >&2
+elif grep -q 'has no deployed releases' "$errors"; then
+  upgrade --install --values "$root/charts/starling/values-pods.yaml" "$@"
+else
+  fail "$(<"$errors")"
+fi
 
 # With one of these options, Helm has waited as the user has chosen, or has installed nothing.
 [[ " $*" =~ \ --(wait|dry-run)($|[\ =]) ]] && exit

@@ -239,13 +239,13 @@ export const stages: readonly Stage[] = [
     ],
   },
   {
-    name: 'ten-pods',
+    name: 'pods',
     isInGate: false,
     hangMinutes: 40,
     tools: ['chromium', 'helm4'],
     cluster: ['--machines', '1'],
     needsOwnCluster: true,
-    steps: [onCluster('ten-pods')],
+    steps: [onCluster('pods')],
   },
   {
     name: 'variants',

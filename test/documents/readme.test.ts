@@ -1,7 +1,6 @@
 /** Every command of the README, of the tour of the demo and of the short way to install hosts is run by a test. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stepsForTenPods } from '@starling/contract';
 import { expect, it } from 'vitest';
 import {
   clusterLines,
@@ -13,7 +12,6 @@ import {
   operatorWalkthrough,
   optionsWalkthrough,
   readmeLine,
-  tenPodsLine,
 } from '../support/readme-commands.ts';
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
@@ -36,7 +34,7 @@ it('each command of the first pages has a test, and each tested command is on on
   const steps = [...demoWalkthrough, ...optionsWalkthrough, ...notificationWalkthrough, ...operatorWalkthrough];
   const inReadme = commandsIn(textOf('README.md'));
   const commands = [...new Set([...inReadme, ...[...demoPages.map(textOf), hostsIntroduction].flatMap(commandsIn)])];
-  const readByTests = [...Object.values(clusterLines), tenPodsLine, composeLine].map(readmeLine);
+  const readByTests = [...Object.values(clusterLines), composeLine].map(readmeLine);
   const tested = [...[...steps, ...commandsRunElsewhere].map(({ command }) => command), ...readByTests];
   expect(commands.sort(), 'Update test/support/readme-commands.ts').toEqual(tested.sort());
 });
@@ -50,12 +48,6 @@ it.each(demoPages)('the test plays the commands of %s in the order of that page'
   const inSecondTerminal = commandsIn(textOf(page)).filter((command) => command.startsWith('npx '));
   const played = demoWalkthrough.map(({ command }) => command).filter((command) => inSecondTerminal.includes(command));
   expect(inSecondTerminal).toEqual(played);
-});
-
-it('the README, the manual and the web UI have the same command for ten pods', () => {
-  const line = readmeLine(tenPodsLine);
-  expect(commandsIn(textOf('docs/start/ten-pods.md'))).toContain(line);
-  expect(stepsForTenPods('starling/starling').map(({ text }) => text)).toEqual([line]);
 });
 
 it('the page about hosts installs the tarball that `npm pack` makes', () => {

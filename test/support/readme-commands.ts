@@ -115,10 +115,8 @@ export const clusterLines = {
   install: /^helm install /,
   rollout: /^kubectl .*rollout status /,
   portForward: /^kubectl .*port-forward /,
+  watchMachines: /^helm upgrade .*values-machines\.yaml/,
 } as const;
-
-/** The line that test/hosts/kubernetes/ten-pods.test.ts reads from the README and runs on a cluster of one machine. */
-export const tenPodsLine = /^helm upgrade .*node\.replicas=10/;
 
 /** The line that test/hosts/compose/readme.test.ts reads from the README and runs on a Docker engine. */
 export const composeLine = /docker compose up/;
@@ -143,6 +141,11 @@ export const commandsRunElsewhere: readonly {
       'helm upgrade starling charts/starling --namespace starling --reset-then-reuse-values --set monitoring.enabled=true',
     file: 'test/hosts/kubernetes/readme.test.ts',
     lines: ["'--reset-then-reuse-values', '--set', 'monitoring.enabled=true'"],
+  },
+  {
+    command: 'k8s/install.sh',
+    file: 'test/documents/chart/publishing.test.ts',
+    lines: ["install([], { CONTEXT: 'kind-test'"],
   },
   {
     command: 'k8s/install.sh registry.example.com/team',

@@ -56,15 +56,12 @@ export const printedCommands = {
   },
 } satisfies Record<string, TaskSteps>;
 
-/** The values of the chart that replace the node of each machine with ten pods, which keep their identities in volumes. */
-const tenPods = 'node.kind=StatefulSet,node.replicas=10,node.persistence.enabled=true';
-
 /** Returns the step that gives a cluster of one machine a network. A part of another chart gets no command. */
-export function stepsForTenPods(helmRelease: string | undefined): EditInstructions[] {
+export function stepsForPods(helmRelease: string | undefined): EditInstructions[] {
   if (helmRelease === undefined) return [];
   const lead =
-    'This node has no peer. To replace it with ten gossiping pods, which watch no machine or workload, run this in your checkout of Starling:';
-  return [{ lead, text: `${helmUpgrade(helmRelease, '--set')} ${tenPods}` }];
+    'This node has no peer. To replace it with five gossiping pods, which watch no machine or workload, run this in your checkout of Starling:';
+  return [{ lead, text: helmUpgrade(helmRelease, '--values', 'charts/starling/values-pods.yaml') }];
 }
 
 export type Task = keyof typeof printedCommands;

@@ -1,6 +1,6 @@
 /** What the pods of the DaemonSet may do: on their machine, in the Kubernetes API and in the network. */
 import { describe, expect, it } from 'vitest';
-import { findObject, has, helmSkipReason, type KubernetesObject, objects, valueAt } from './helm.ts';
+import { chart, notes, findObject, has, helmSkipReason, type KubernetesObject, objects, valueAt } from './helm.ts';
 
 const rendered = (set: string) => objects(set === '' ? [] : ['--set', set]);
 const podValue = (all: readonly KubernetesObject[], path: string) =>
@@ -132,5 +132,24 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
       podValue(rendered('certificates.commonName=starling,certificates.mode=files'), 'volumes'),
     );
     expect(csi).toContain('"csi.cert-manager.io/common-name":"starling"');
+  });
+});
+
+describe.skipIf(helmSkipReason !== '')(`the two files of values${helmSkipReason}`, () => {
+  const pods = ['--values', `${chart}/values-pods.yaml`];
+
+  it('give five pods with volumes, and without a host path or a ClusterRole', () => {
+    const all = objects(pods);
+    expect(findObject(all, 'StatefulSet')['spec']).toMatchObject({ replicas: 5, volumeClaimTemplates: [{}] });
+    expect(JSON.stringify(all)).not.toMatch(/hostPath|ClusterRole/);
+  });
+
+  it("give the chart's defaults if the machines follow the pods", () => {
+    expect(objects([...pods, '--values', `${chart}/values-machines.yaml`])).toEqual(objects());
+  });
+
+  it('let the notes say why pods without a default storage class wait', () => {
+    expect(notes(pods)).toContain('default storage class');
+    expect(notes([...pods, '--set', 'node.persistence.storageClass=fast'])).not.toContain('default storage class');
   });
 });

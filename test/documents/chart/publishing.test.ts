@@ -9,13 +9,15 @@ import { currentVersion } from '../../processes/compatibility/releases.ts';
 import { isInstalled } from '../../support/installed.mjs';
 import { root, run } from './helm.ts';
 
-/** Every imitation logs its call. The variables CONTEXT, ARCHITECTURES, PODS and FAILING control the answers. */
+/** Every imitation logs its call. The variables CONTEXT, ARCHITECTURES, PODS, IS_NEW and FAILING control the answers. */
 const imitation = `#!/bin/sh
 call="\${0##*/} $*"
 printf '%s\\n' "$call" >> "$CALLS"
 case $call in
   "\${FAILING:-nothing}"*) exit 1 ;;
   'kubectl config current-context') echo "\${CONTEXT:-production}" ;;
+  'helm upgrade'*--install*) ;;
+  'helm upgrade'*) [ -z "$IS_NEW" ] || { echo 'Error: UPGRADE FAILED: "starling" has no deployed releases' >&2; exit 1; } ;;
   'kubectl get --filename'*) [ -z "$PODS" ] || echo DaemonSet,starling,starling,RollingUpdate ;;
   *'get daemonset'*) echo 2 2 3 ;;
   *'get controllerrevisions'*) echo new ;;
@@ -87,11 +89,26 @@ describe('k8s/install.sh', () => {
   });
 
   it.each([
-    ['--set=node.access=machine', false],
-    ['--set=node.access=pod', true],
-    ['--values=charts/starling/values-autopilot.yaml', true],
-  ])('makes the namespace privileged only for host mounts, with %s', (option, isUnlabelled) => {
-    const { isInstalled } = install(['registry.invalid', option], { ARCHITECTURES: 'amd64', FAILING: 'kubectl label' });
+    [{ IS_NEW: 'true' }, 0, true],
+    [{}, 0, false],
+    [{ FAILING: 'helm upgrade' }, 1, false],
+  ])('gives only a new release the five pods, with %j', (variables, status, hasPods) => {
+    const result = install(['registry.invalid', '--values=mine.yaml'], { ARCHITECTURES: 'amd64', ...variables });
+    const podsBeforeOwnValues = /--install --values \S+values-pods\.yaml --values=mine\.yaml$/;
+    expect([result.status, result.calls.some((call) => podsBeforeOwnValues.test(call))]).toEqual([status, hasPods]);
+  });
+
+  const machines = '--values=charts/starling/values-machines.yaml';
+  it.each([
+    [[], true],
+    [[machines], false],
+    [[machines, '--set=node.access=pod'], true],
+    [[machines, '--values=charts/starling/values-autopilot.yaml'], true],
+  ])('makes the namespace privileged only for host mounts, with %j', (options, isUnlabelled) => {
+    const { isInstalled } = install(['registry.invalid', ...options], {
+      ARCHITECTURES: 'amd64',
+      FAILING: 'kubectl label',
+    });
     expect(isInstalled).toBe(isUnlabelled);
   });
 

@@ -119,6 +119,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
     // The cluster has the images already, so the builder does nothing.
     const installed = await run('env', [
       ...['BUILDER=true', `NAMESPACE=${namespace}`, 'k8s/install.sh', 'registry.invalid'],
+      ...['--values', join(chart, 'values-machines.yaml')],
       ...['--values', join(import.meta.dirname, 'machines.yaml'), '--set', `node.notify.addresses={${chat.url}}`],
       ...['--set-string', `image.registry=localhost,image.node.tag=${version},image.ui.tag=${version}`],
     ]);

@@ -19,6 +19,7 @@ import { registry, registryValues, removeNamespace } from './support/release.ts'
 const poll = { timeout: 180_000, interval: 2_000 };
 const namespace = 'starling';
 const deadMachine = 'node-3';
+const podCount = 5;
 const livingCount = 2;
 const helmVersions = [4, 3] as const;
 const skipReason = machinesSkipReason || monitoringSkipReason;
@@ -31,12 +32,12 @@ async function runLines(lines: string, version: HelmVersion): Promise<string> {
   return stdout;
 }
 
-/** Starts the port-forward of the manual, and waits until the web UI shows the living machines. */
+/** Starts the port-forward of the manual, and waits until the web UI shows the five pods. */
 async function expectWebUi(portForward: string): Promise<void> {
   const forward = spawn('bash', ['-c', portForward.replace(/^(?=kubectl )/m, 'exec ')], { stdio: 'ignore' });
   onTestFinished(() => void forward.kill());
   const readNodes = async () => (await fetch('http://127.0.0.1:8080/v1/nodes')).json();
-  await expect.poll(readNodes, poll).toMatchObject({ counts: { alive: livingCount } });
+  await expect.poll(readNodes, poll).toMatchObject({ counts: { alive: podCount } });
 }
 
 describe.runIf(skipReason === '' && hasPrograms)(`while a machine is dead${skipReason}`, () => {
@@ -83,15 +84,19 @@ describe.runIf(skipReason === '' && hasPrograms)(`while a machine is dead${skipR
       const preamble = `export KUBECONFIG=${folder}/config BUILDER=true; ${page.take(/^starling\(\)/)}`;
       const linesOf = (pattern: RegExp): string => `${preamble}\n${page.take(pattern)}`;
 
-      expect(await runLines(linesOf(/install\.sh|set-context/), version)).toContain(`are down: ${deadMachine}.`);
+      await runLines(linesOf(/install\.sh|set-context/), version);
       await expectWebUi(linesOf(/port-forward/));
+
+      const wait = page.take(/wait\.sh/);
+      const switchLines = `${linesOf(/^kubectl label|values-machines/)}\n${wait}`;
+      expect(await runLines(switchLines, version)).toContain(`are down: ${deadMachine}.`);
 
       const startMs = Date.now();
       await runLines(linesOf(/monitoring\.enabled/), version);
       await expect.poll(() => machinesScrapedSince(namespace, startMs), poll).toHaveLength(livingCount);
 
       // Only a pod that this upgrade has replaced can send the test.
-      await runLines(linesOf(/notify|wait\.sh/), version);
+      await runLines(`${linesOf(/notify\.addresses/)}\n${wait}\n${page.take(/notify test/)}`, version);
       expect(readNtfyMessages(await (await fetch(ntfyMessagesUrl(address))).text())).toMatch(/test/i);
 
       await runLines(linesOf(/^helm uninstall|^kubectl delete|kubectl debug/), version);

@@ -1,6 +1,6 @@
 /**
- * The README's own lines install the chart with its defaults, and open the web UI. Only the registry is replaced. One more
- * line lets Prometheus scrape that installation. The manual's line with `helm template` must give the same. Each test
+ * The README's own lines install five pods, open the web UI, and switch to the chart's defaults. Only the registry is
+ * replaced. One more line lets Prometheus scrape that installation. The manual's line with `helm template` must give the same. Each test
  * continues where the previous test has ended.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -17,7 +17,7 @@ import { chart, helm, kubectl, root, run } from './support/kubectl.ts';
 import { apply, machinesSkipReason } from './support/machines.ts';
 import { portForward } from './support/port-forward.ts';
 import { machinesScrapedSince, monitoringSkipReason, rulesOf } from './support/prometheus.ts';
-import { registry, registryValues, release, removeNamespace, waitForRollout } from './support/release.ts';
+import { podNames, registry, registryValues, release, removeNamespace, waitForRollout } from './support/release.ts';
 
 const poll = { timeout: 120_000, interval: 1_000 };
 
@@ -28,6 +28,13 @@ async function machineNames(): Promise<string[]> {
 async function aliveNames(origin: string): Promise<string[]> {
   const { nodes } = (await (await fetch(`${origin}/v1/nodes`)).json()) as NodesResponse;
   return nodes.flatMap(({ name, state }) => (state === 'alive' ? name : [])).sort();
+}
+
+/** Runs a line of the manual, and returns its output. */
+async function paste(command: string): Promise<string> {
+  const { status, stdout, stderr } = await run('bash', ['-o', 'pipefail', '-c', command]);
+  expect(status, stderr).toBe(0);
+  return stdout;
 }
 
 const inDefault = (...args: string[]) => kubectl(['--namespace', 'default', ...args]);
@@ -81,13 +88,29 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     await removeNamespace(namespace);
   });
 
-  it('leads by a port-forward to a web UI that shows every machine, and that no other pod reaches', async () => {
-    const installed = await run('sh', ['-c', install]);
-    expect(installed.status, installed.stderr).toBe(0);
-    expect(await run('sh', ['-c', readmeLine(clusterLines.rollout)])).toMatchObject({ status: 0 });
-
+  function startPortForward(): void {
+    forward?.kill();
     forward = spawn('sh', ['-c', `exec ${readmeLine(clusterLines.portForward)}`], { stdio: 'ignore' });
-    await expect.poll(() => aliveNames(origin), poll).toEqual(await machineNames());
+  }
+
+  it('leads by a port-forward to a web UI that shows five pods', async () => {
+    await paste(install);
+    await paste(readmeLine(clusterLines.rollout));
+    startPortForward();
+    await expect.poll(() => aliveNames(origin), poll).toEqual(podNames(5));
+  });
+
+  it('switches to a web UI that shows every machine, and that no other pod reaches', async () => {
+    const notes = await paste(readmeLine(clusterLines.watchMachines));
+    const lineOfNotes = (words: string): string => notes.split('\n').find((line) => line.includes(words)) ?? 'false';
+    await paste(lineOfNotes('rollout status'));
+    await paste(`NAMESPACE=${namespace} k8s/wait.sh`);
+    // A port-forward may choose a pod of the web UI that is still stopping, and then ends with that pod.
+    const namesOfLivingForward = (): Promise<string[]> => {
+      if (forward?.exitCode !== null) startPortForward();
+      return aliveNames(origin);
+    };
+    await expect.poll(namesOfLivingForward, poll).toEqual(await machineNames());
     expect(await (await fetch(origin)).text()).toContain('<script');
 
     // This installation has neither a receiver nor a token, and each command that the web UI prints says so.
@@ -100,10 +123,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     expect(await outputOf(printed('kubernetes', 'signIn', input))).toContain('has no token');
     expect(await outputOf(printed('kubernetes', 'showToken', input))).toMatch(/^cat: .*'': No such file/m);
 
-    // The commands of the notes work as they are printed.
-    const lineOfNotes = (words: string): string =>
-      installed.stdout.split('\n').find((line) => line.includes(words)) ?? 'false';
-    expect(await run('sh', ['-c', lineOfNotes('rollout status')])).toMatchObject({ status: 0 });
+    // The function of the notes works as it is printed.
     const status = await outputOf(`${lineOfNotes('starling()')}\nstarling status --json`);
     for (const name of await machineNames()) expect(status).toContain(`"${name}"`);
 
@@ -165,11 +185,6 @@ describe.runIf(isDisposable)(`the installation through helm template${skipReason
     const forward = await portForward(namespace, `svc/${release}-ui`, 8080);
     onTestFinished(() => forward.close());
     await expect.poll(() => aliveNames(forward.origin), poll).toEqual(await machineNames());
-  }
-
-  async function paste(command: string): Promise<void> {
-    const { status, stderr } = await run('bash', ['-o', 'pipefail', '-c', command]);
-    expect(status, stderr).toBe(0);
   }
 
   afterAll(async () => {
