@@ -16,6 +16,7 @@ export {
   shellLine,
 } from './command-steps.ts';
 export * from './local-times.ts';
+export * from './pod-names.ts';
 export * from './presence.ts';
 export * from './printed-commands.ts';
 export * from './headers.ts';

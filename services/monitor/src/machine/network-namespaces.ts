@@ -2,7 +2,7 @@
  * Finds the network namespaces of the machine's containers and pods. The sockets of each namespace are in `/proc/PID/net`
  * of any of its processes, which everybody can read. Only the name of the owner differs: a container or a workload.
  */
-import { isCronJobPod, workloadOfPod } from './pod-names.ts';
+import { isCronJobPod, workloadOfPod } from '@starling/contract';
 import { processesIn } from './container-names.ts';
 import type { Files } from '@starling/telemetry/machine';
 import { isContainerUnit } from './unit-names.ts';

@@ -1,6 +1,6 @@
 /** Finds the pods of this machine that offer metrics, and decides whether the address of each pod is still its own. */
+import { workloadOfPod } from '@starling/contract';
 import type { OwnPod, OwnPodWatch } from '../../platform/kubernetes/cluster.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import { type Declaration, readDeclaration } from './declaration.ts';
 import { badLabel, type Target, unreadable } from './target.ts';
 

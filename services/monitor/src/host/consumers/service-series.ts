@@ -2,12 +2,11 @@
  * Turns the scan of the workloads into the series of CPU and memory of each service. A series has the name of a service or
  * a workload, and not of a pod or a container id, so its chart continues across a rollout. Each replica has its own series.
  */
-import { groupBy } from '@starling/contract';
+import { groupBy, workloadOfPod } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import { decodeContainer, decodeUnit } from '@starling/monitor/api';
 import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/records';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { ListedContainer } from '../../machine/engine-api.ts';
 import { purposeOf, serviceNameOf } from '../../machine/unit-names.ts';
 import type { ServiceUsage } from './scanner.ts';

@@ -2,13 +2,12 @@
  * Reports crashing, throttled and evicted containers, with one finding for each machine and kind of problem. A workload
  * that crashes on several machines is one finding about the workload.
  */
-import { listOf } from '@starling/contract';
+import { listOf, workloadOfPod } from '@starling/contract';
 import { type Finding, happened, inState, type Statement, timeless } from '@starling/monitor/api';
 import { parseSubject, subjectId } from '../../core/causes/subject.ts';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.ts';
 import { append } from '../../records/kubernetes/agreement.ts';
 import { withOwners } from '../common/finding-owners.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.ts';
 import { reportedWorkload } from '../../records/kubernetes/reported-clusters.ts';
 import { containerFaults, type ContainerProblem, containersKind } from './record.ts';

@@ -2,9 +2,8 @@
  * Makes a workload of whatever owns pods, such as an Argo Rollout, the cluster of a database operator, or a pod without an
  * owner. Starling has no right to read custom resources, so the ReplicaSets or else the pods say how many pods are wanted.
  */
-import { groupBy } from '@starling/contract';
+import { groupBy, workloadOfPod } from '@starling/contract';
 import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { ClusterReplicaSet, ObjectReference, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Runs on the elected watchers: turns the statuses of workloads and the warning events into reports. */
-import { groupBy } from '@starling/contract';
+import { groupBy, workloadOfPod } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import type { NamedChange } from '../../core/findings/named-changes.ts';
 import type {
@@ -9,7 +9,6 @@ import type {
   WorkloadWatch,
 } from '../../platform/kubernetes/cluster.ts';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.ts';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.ts';
 import type { Reporter, WatchRound } from '../common/cluster-watcher.ts';

@@ -1,7 +1,7 @@
 /** Runs on the elected watchers: reports which workloads are behind the Services in use, and why a Service has no server. */
+import { workloadOfPod } from '@starling/contract';
 import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cluster.ts';
 import { type ApplicationMap, maxListedPorts } from '../../records/kubernetes/pod-edges.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import { readTarget } from '../../platform/kubernetes/service-sets.ts';
 import { scaledToZero } from '../../records/kubernetes/report-texts.ts';
 import type { AwaitedService, ClusterState, ServiceFault } from '../../records/kubernetes/workload-types.ts';

@@ -1,5 +1,5 @@
 /** The pure rules. test/fleet/kubernetes.test.ts has whole incidents. */
-import type { AsOf, NodeStatus } from '@starling/contract';
+import { type AsOf, type NodeStatus, workloadOfPod } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { type FinderView, finderViewOf } from '../../core/findings/finder.ts';
 import type {
@@ -10,7 +10,6 @@ import type {
 } from '../../platform/kubernetes/cluster.ts';
 import { agreeOnReports } from '../../records/kubernetes/agreement.ts';
 import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edges.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import { clusterViewOf } from '../../records/kubernetes/reported-clusters.ts';
 import type { CronJobFailure } from '../../records/kubernetes/workload-types.ts';
 import { fact, readClusterState, workloadsKind } from '../../records/kubernetes/workloads-record.ts';

@@ -1,5 +1,5 @@
 /** Reads the logs of a workload on this machine. The container runtime begins each line with its time. */
-import { workloadOfPod } from '../../machine/pod-names.ts';
+import { workloadOfPod } from '@starling/contract';
 import type { OpenFile, Unknown } from '@starling/telemetry/machine';
 import type { Machine } from '../../machine/machine.ts';
 import { describeClosedFile, type Excerpts, type Log, textBetween } from './log-source.ts';

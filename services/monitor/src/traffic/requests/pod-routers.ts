@@ -1,9 +1,9 @@
 /** Finds the pods of the cluster's ingress controllers that run on this machine, and the port of their metrics. */
+import { workloadOfPod } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { noteBlindSpot } from '@starling/telemetry/records';
 import type { Cluster } from '../../platform/kubernetes/cluster.ts';
-import { workloadOfPod } from '../../machine/pod-names.ts';
 import { scanIntervalMs } from '../../machine/machine.ts';
 import { entrancesKind } from '../../records/entrances/record.ts';
 import type { Router, RouterFinder, SearchGap } from './router.ts';
