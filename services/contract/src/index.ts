@@ -39,3 +39,4 @@ export { csvCell, csvMediaType } from './csv.ts';
 export * from './label-tag.ts';
 export * from './metric-combination.ts';
 export * from './series-text.ts';
+export * from './service-labels.ts';

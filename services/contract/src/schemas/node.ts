@@ -69,6 +69,7 @@ export const condition = {
 } as const;
 
 export const optionalNodeProperties = [
+  'pod',
   'absence',
   'stopReason',
   'missingSince',
@@ -87,6 +88,7 @@ export const nodeState = {
   name: { type: 'string', description: 'Display name chosen by the node; not unique' },
   version: { type: 'string', description: 'Of Starling; empty until the description of the node arrives' },
   labels: { type: 'object', additionalProperties: { type: 'string' }, description: 'Chosen by the operator' },
+  pod: { type: 'string', description: 'Only for a program in a pod: `namespace/name`, as its certificate says' },
   state: {
     type: 'string',
     enum: ['alive', 'suspect', 'failed', 'left'],

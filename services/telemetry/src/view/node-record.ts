@@ -1,4 +1,12 @@
-import type { Absence, CertificateInfo, ConditionInfo, NodeDetail, NodeStatus, NodeSummary } from '@starling/contract';
+import {
+  type Absence,
+  type CertificateInfo,
+  type ConditionInfo,
+  type NodeDetail,
+  type NodeStatus,
+  type NodeSummary,
+  podOfCertificate,
+} from '@starling/contract';
 import type { Condition } from '../records/conditions.ts';
 import { type Restart, restartsKind } from '../records/restarts.ts';
 import {
@@ -196,11 +204,13 @@ export class NodeRecord {
   status(now: Now, absence: Absence | null): NodeStatus {
     const [newest] = this.bundles();
     const expiredAt = this.certificateExpiredAt(now);
+    const pod = this.facts === null ? undefined : podOfCertificate(this.facts.uri, this.name);
     return {
       id: this.id,
       name: this.name,
       version: this.version,
       labels: this.labels,
+      ...(pod !== undefined && { pod }),
       state: this.state,
       stateSinceSeconds: seconds(now.monotonicMs - this.stateSinceMs),
       ageSeconds: newest === undefined ? 0 : seconds(now.monotonicMs - Math.max(newest.createdAtMs, this.lastSeenAtMs)),
