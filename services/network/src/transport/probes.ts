@@ -96,7 +96,7 @@ function probePacket(remote: HostPort, options: ProbeOptions, finish: Finish, by
     const answer = readPacket(message);
     if (answer.type !== 'malformed' && answer.route === ownId.toString('latin1')) finish('passed');
   });
-  socket.bind(0, sourceOf(options), () => {
+  socket.bind({ address: sourceOf(options), port: 0, exclusive: true }, () => {
     send();
     timer = setInterval(send, Math.ceil(transportLimits.probeMs / udpTries) + 1).unref();
   });

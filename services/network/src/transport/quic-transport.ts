@@ -30,7 +30,8 @@ export async function openQuicTransport(options: TransportOptions): Promise<Tran
   });
   await new Promise<void>((resolve, reject) => {
     socket.once('error', reject);
-    socket.bind({ address: options.host, port: options.port }, () => {
+    // Without `exclusive`, the workers of node:cluster would share one socket, and each packet would reach only one member.
+    socket.bind({ address: options.host, port: options.port, exclusive: true }, () => {
       socket.removeListener('error', reject);
       resolve();
     });

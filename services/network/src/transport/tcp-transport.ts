@@ -46,7 +46,7 @@ export async function openTcpTransport(options: TcpTransportOptions): Promise<Tr
   const server = createServer({ noDelay: true, allowHalfOpen: true });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
-    server.listen({ host: options.host, port: options.port }, () => {
+    server.listen({ host: options.host, port: options.port, exclusive: true }, () => {
       server.removeListener('error', reject);
       resolve();
     });
