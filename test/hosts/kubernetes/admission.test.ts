@@ -1,7 +1,7 @@
 /** An attacker in a pod requests certificates: the admission policies refuse all but the pod's own certificate. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { manifestOf } from '../../../services/network/src/certificates/request/submission.ts';
-import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.ts';
+import { makeSigningRequest } from '../../../services/network/src/certificates/request/signing-request.ts';
 import { kubectl, nodePods, run } from './support/kubectl.ts';
 import { asPod, type ApiCallResult, type Call } from './support/pod-token.ts';
 import {

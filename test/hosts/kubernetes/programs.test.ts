@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.ts';
+import { makeSigningRequest } from '../../../services/network/src/certificates/request/signing-request.ts';
 import { manifestOf } from '../../../services/network/src/certificates/request/submission.ts';
 import { type Chat, openChat } from './support/chat.ts';
 import { kubectl, list, type Pod, root, run } from './support/kubectl.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../../../test/support/authority.ts';
 import { clusterTagOf, verifyCredential } from './credential.ts';
 import { type CertificateSource, openFilesSource, type SourceOptions } from './certificate-source.ts';
-import { makeSigningRequest } from './request/request.ts';
+import { makeSigningRequest } from './request/signing-request.ts';
 import { loadQuicCertificateCheck } from '../transport/quic-transport.ts';
 
 const cluster = 'starling';

@@ -13,7 +13,7 @@ import {
   withMirroredSignature,
 } from '../../../../test/support/authority.ts';
 import { clusterTagOf, makeCredential, verifyCredential } from './credential.ts';
-import { makeSigningRequest } from './request/request.ts';
+import { makeSigningRequest } from './request/signing-request.ts';
 
 const cluster = 'starling';
 const clusterTag = clusterTagOf(cluster);

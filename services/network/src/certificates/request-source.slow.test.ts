@@ -8,7 +8,7 @@ import { type TestAuthority, createTestAuthority, serverAuth } from '../../../..
 import { StateFile } from '../storage/state-file.ts';
 import type { CertificateSource } from './certificate-source.ts';
 import { openRequestSource, type RequestSourceOptions } from './request-source.ts';
-import { makeSigningRequest } from './request/request.ts';
+import { makeSigningRequest } from './request/signing-request.ts';
 import { certificateFile } from './saved-certificate.ts';
 
 const minuteMs = 60_000;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createTestAuthority, type TestAuthority } from '../../../../test/support/authority.ts';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.ts';
-import { makeSigningRequest } from '../certificates/request/request.ts';
+import { makeSigningRequest } from '../certificates/request/signing-request.ts';
 import type { CertificateSource } from '../certificates/certificate-source.ts';
 import { openClient } from '../kubernetes/client.ts';
 import { openPod, type Pod } from './pod.ts';

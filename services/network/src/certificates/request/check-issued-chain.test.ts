@@ -2,7 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createTestAuthority, type TestAuthority, type LeafOptions } from '../../../../../test/support/authority.ts';
-import { checkIssuedChain, makeSigningRequest } from './request.ts';
+import { checkIssuedChain } from './request.ts';
+import { makeSigningRequest } from './signing-request.ts';
 
 const uri = 'spiffe://starling/leaf/demo.starling-0';
 let root: TestAuthority;

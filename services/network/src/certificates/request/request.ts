@@ -2,7 +2,7 @@
  * Requests a leaf for this pod from cert-manager (https://cert-manager.io/docs/usage/certificaterequest/). The key is made
  * here and never leaves this machine.
  */
-import { KeyObject, randomBytes, type X509Certificate } from 'node:crypto';
+import { randomBytes, type X509Certificate } from 'node:crypto';
 import { decodeCertificate, formatSpiffeId, limits, type Result } from '@starling/gossip/format';
 import {
   CertificateError,
@@ -13,7 +13,7 @@ import {
   type TrustedRoots,
   usableChainsOf,
 } from '@starling/runtime/certificates';
-import { loadX509 } from '../issuance.ts';
+import { makeSigningRequest } from './signing-request.ts';
 import type { SigningFailure, SigningJob, SigningResult } from './submission.ts';
 
 export interface RequestOptions extends Pick<SigningJob, 'namespace' | 'pod' | 'podUid' | 'issuer'> {
@@ -36,7 +36,6 @@ export interface IssuedCertificate {
 }
 
 const maxPemCharacters = 65_536;
-const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
 export function requestError({ code, detail }: SigningFailure): CertificateError {
   return new CertificateError(`no certificate (${code}): ${detail}`);
@@ -77,32 +76,6 @@ export function renewAtMs(
 ): number {
   const lifetimeMs = notAfterMs - notBeforeMs;
   return notBeforeMs + lifetimeMs * (2 / 3) * (0.9 + 0.2 * random());
-}
-
-/**
- * A new P-256 key and a signing request (PKCS#10) for one URI, with the usages of docs/PROTOCOL.md 2.1. The chart's
- * admission policy expects exactly these bytes (charts/starling/templates/certificates/_signing-request.tpl).
- */
-export async function makeSigningRequest(
-  uri: string,
-  commonName: string | null = null,
-): Promise<{ readonly keyPem: string; readonly signingRequestPem: string }> {
-  const x509 = await loadX509();
-  const keys = await crypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
-  const request = await x509.Pkcs10CertificateRequestGenerator.create({
-    ...(commonName !== null && { name: [{ CN: [commonName] }] }),
-    keys,
-    signingAlgorithm: keyAlgorithm,
-    extensions: [
-      // RFC 5280 4.2.1.6: critical if the subject is empty.
-      new x509.SubjectAlternativeNameExtension([{ type: 'url', value: uri }], commonName === null),
-      // These usages must equal `usages` in submission.ts, in the same order.
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
-    ],
-  });
-  const keyPem = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
-  return { keyPem, signingRequestPem: request.toString('pem') };
 }
 
 /**
