@@ -2,6 +2,7 @@
  * Follows docs/network/kubernetes.md: three replicas of a program join from another namespace, behind the chart's network
  * policy. Only the image's name and the folder of the files are replaced. Each test continues where the previous test has ended.
  */
+import { randomUUID } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -127,7 +128,7 @@ describe.skipIf(skipReason !== '')(`three replicas of a program in another names
       podUid,
       namespace: 'starling',
       name: `shop.${pod}-try`,
-      isOwnerless: true,
+      owningConfigMap: { name: 'starling-programs', uid: randomUUID() },
       issuer,
       durationS: 180,
     };

@@ -1,11 +1,10 @@
 /** Runs `starling-telemetry/network` in a bundle and in worker threads, from a folder in which the package is installed. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { commandsOf, unitTest } from '../../support/library-manual.ts';
+import { mountScript, release, ReleaseApi } from '../../support/release-api.ts';
 import { hasQuic } from '../../support/transport-endpoint.ts';
 import { emptyFolder, environment, run } from './installed-package.ts';
 
@@ -30,16 +29,7 @@ const program = `
   }
   const [dir] = process.argv.slice(2);
   if (dir !== 'pod') main(process.argv.slice(2));
-  else startNetwork({ kubernetes: { namespace: 'ops', release: 'birds' }, dataDir: 'data' }).catch(({ message }) => console.log(message));`;
-
-/** Gives a process a made-up token in place of the token of a pod. */
-const tokenPreload = `
-  const files = require('node:fs/promises');
-  const { readFile } = files;
-  const claims = { 'kubernetes.io': { namespace: 'shop', pod: { name: 'app-1', uid: '1' }, serviceaccount: { name: 'app' } } };
-  const token = 'header.' + Buffer.from(JSON.stringify(claims)).toString('base64url') + '.signature';
-  files.readFile = async (path, ...rest) => (String(path).includes('/serviceaccount/') ? token : readFile(path, ...rest));
-  require('node:module').syncBuiltinESMExports();`;
+  else startNetwork({ kubernetes: ${JSON.stringify(release)}, dataDir: 'data' }).then((network) => network.stop());`;
 
 const overQuic = { heard: '21', errors: [], hasBinary: true };
 const overTcp = (...reasons: string[]) => ({
@@ -78,33 +68,21 @@ export async function expectWorkingBundles(folder: string): Promise<void> {
     const start = async (): Promise<unknown> =>
       JSON.parse((await run(dist, process.execPath, [file, member, `127.0.0.1:${port}`])).stdout);
     if (hasQuic) expect(await start(), format).toEqual(overQuic);
-    await expectWorkingKubernetesClient(dist, file);
+    await expectWorkingPod(dist, file);
     rmSync(join(dist, 'node_modules'), { recursive: true });
     const reason = hasQuic ? 'the package @matrixai/quic-\\S+ is missing' : 'cannot be loaded';
     expect(await start(), format).toEqual(overTcp(reason, reason));
   }
 }
 
-/** The bundled Kubernetes client must ask an API server on loopback, and must understand its refusal. */
-async function expectWorkingKubernetesClient(dist: string, file: string): Promise<void> {
-  const server = createServer((_request, response) => response.writeHead(403, { connection: 'close' }).end());
-  onTestFinished(() => void server.close());
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const cluster = {
-    server: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    'insecure-skip-tls-verify': true,
-  };
-  const config = {
-    clusters: [{ name: 'test', cluster }],
-    users: [{ name: 'test', user: { token: 'test' } }],
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-    'current-context': 'test',
-  };
-  writeFileSync(join(dist, 'kubeconfig'), JSON.stringify(config));
-  writeFileSync(join(dist, 'token.cjs'), tokenPreload);
-  const env = { ...environment, KUBECONFIG: join(dist, 'kubeconfig') };
-  const { stdout } = await run(dist, process.execPath, ['--require=./token.cjs', file, 'pod'], env);
-  expect(stdout).toContain('add shop/app to');
+/** The bundled library must get a certificate from an API server on loopback. */
+async function expectWorkingPod(dist: string, file: string): Promise<void> {
+  const api = await ReleaseApi.start();
+  onTestFinished(() => api.close());
+  api.apply();
+  writeFileSync(join(dist, 'mount.cjs'), mountScript(api));
+  await run(dist, process.execPath, ['--require=./mount.cjs', file, 'pod'], { ...environment, ...api.variables });
+  expect(api.calls).toContainEqual(expect.stringMatching(/^POST .* 201$/));
 }
 
 /** Runs members in four worker threads, and then in the main thread. No worker may load the QUIC binary. */

@@ -28,13 +28,13 @@ async function follow(lifetimeDays: number, renewBeforeDays: number, startDays: 
   let wallMs = endMs - startDays * dayMs;
   let requests = 0;
   const source = await openRequestSource({
-    request: {
+    request: () => ({
       pod: 'starling-0',
       podUid: 'uid',
       namespace: 'demo',
       issuer: { group: 'cert-manager.io', kind: 'Issuer', name: 'company' },
       durationMs: 30 * dayMs,
-    },
+    }),
     readRoots: () => Promise.resolve(roots),
     cluster: 'starling',
     nodeId: 'ab'.repeat(32),

@@ -1,5 +1,5 @@
 {{- if .Values.programs }}
-{{- /* What a program of another namespace needs to join. services/network/src/library/pod.ts reads the ConfigMap, and finds it by the name of the release. */ -}}
+{{- /* What a program of another namespace needs to join. services/network/src/library/pod-release.ts follows the ConfigMap, and finds it by the name of the release. */ -}}
 {{- $full := include "starling.fullname" . }}
 {{- $name := printf "%s-programs" .Release.Name }}
 {{- $c := .Values.certificates }}
@@ -38,7 +38,7 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: {{ prepend $trustMaps $name | toJson }}
-    verbs: [get]
+    verbs: [get, watch]
   {{- with $anchors }}
   # An anchor has the certificate of a root, and no key that anybody accepts.
   - apiGroups: [""]

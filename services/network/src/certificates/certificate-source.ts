@@ -27,6 +27,8 @@ export interface CertificateSource {
   readonly refresh: () => Promise<RefreshResult>;
   /** Returns why a restarted node would not start, or would be rejected, as of the last refresh. Otherwise returns null. */
   readonly startError: () => string | null;
+  /** Sets a listener that is called when a refresh may find something new, and should not wait for its interval. */
+  readonly onOutdated?: (listener: () => void) => void;
 }
 
 export type RefreshResult =

@@ -8,7 +8,7 @@ import type { NetworkLog } from '../log.ts';
 import type { CertificateSource, NodeCertificates, RefreshResult } from './certificate-source.ts';
 
 export interface RenewalOptions {
-  readonly source: Pick<CertificateSource, 'current' | 'refresh'>;
+  readonly source: Pick<CertificateSource, 'current' | 'refresh' | 'onOutdated'>;
   readonly log: NetworkLog;
   readonly scheduler: Scheduler;
   readonly isIdle?: () => boolean;
@@ -64,7 +64,16 @@ export function startRenewal({
     const longestMs = Math.max(minIntervalMs, Math.floor((notAfterMs - notBeforeMs) / minRefreshesPerLife));
     return Math.min(longestMs, isIdle?.() === true ? intervalsMs.quiet : intervalsMs.awake);
   };
-  const refreshes = scheduler.every(intervalMs, refresh);
+  let running: Promise<void> | null = null;
+  const refreshInTurn = async (): Promise<void> => {
+    while (running !== null) await running;
+    if (stopped) return;
+    running = refresh();
+    await running;
+    running = null;
+  };
+  const refreshes = scheduler.every(intervalMs, refreshInTurn);
+  source.onOutdated?.(() => void refreshInTurn());
   return () => {
     stopped = true;
     refreshes.cancel();

@@ -40,13 +40,13 @@ function open(
 ): Promise<CertificateSource> {
   return openRequestSource({
     ...options,
-    request: {
+    request: () => ({
       pod: 'starling-0',
       podUid,
       namespace: 'demo',
       issuer: { group: 'cert-manager.io', kind: 'Issuer', name: 'starling-ca-a' },
       durationMs: 60 * minuteMs,
-    },
+    }),
     readRoots: () => readRoots(trustDir),
     cluster: 'starling',
     nodeId: 'ab'.repeat(32),

@@ -26,7 +26,8 @@ import {
 import { readSavedCertificate, saveCertificate } from './saved-certificate.ts';
 
 export interface RequestSourceOptions extends SourceOptions {
-  readonly request: Pick<
+  /** Returns what to request now. If the result changes, the next refresh requests a new certificate. */
+  readonly request: () => Pick<
     RequestOptions,
     'pod' | 'podUid' | 'namespace' | 'issuerNamespace' | 'issuer' | 'durationMs' | 'commonName'
   >;
@@ -55,17 +56,10 @@ const questionsPerLead = 28;
 /** @throws CertificateError if the first request fails or the roots are missing: Kubernetes then restarts the pod */
 export async function openRequestSource(options: RequestSourceOptions): Promise<CertificateSource> {
   const { request, readRoots, cluster, wallMs, random, submit, signal, replaceAnchor, renewalMs = 20_000 } = options;
-  const { issuer, namespace, pod, podUid, durationMs, commonName } = request;
   const { file } = options;
-  const requestKey = JSON.stringify([podUid, issuer, durationMs, commonName]);
-  const chainName = `${issuer.kind} ${issuer.name}`;
-  const leafName = `${namespace}.${pod} of ${chainName}`;
   const recentRoots = new RecentRoots(wallMs);
   const check = ({ chainPem: leafPem, keyPem }: IssuedCertificate, roots: TrustedRoots, mayBeExpired = false) =>
-    checkNodeCertificates({ leafPem, keyPem, leafName, chainName, keyName: 'The key made for the request' }, roots, {
-      ...options,
-      mayBeExpired,
-    });
+    checkNodeCertificates({ leafPem, keyPem, ...namesOf(request()) }, roots, { ...options, mayBeExpired });
   const checkAnswer: typeof check = (answer, roots) => {
     try {
       return check(answer, roots);
@@ -74,6 +68,8 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     }
   };
   let issued: IssuedCertificate | null = null;
+  /** Identifies what the latest request has asked for. */
+  let requestKey = keyOf(request());
   let nextRequestMs = 0;
   let failures = 0;
   let isRootReplaced = false;
@@ -95,7 +91,10 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
   let pending: Promise<IssuedCertificate> | null = null;
   /** The answer to the request that waits, or to a new one. Resolves to the certificate in use while a renewal waits. */
   const receive = async (readTrusted: () => Promise<TrustedRoots>): Promise<IssuedCertificate> => {
-    pending ??= requestCertificate({ ...request, cluster, readRoots: readTrusted, submit });
+    if (pending === null) {
+      requestKey = keyOf(request());
+      pending = requestCertificate({ ...request(), cluster, readRoots: readTrusted, submit });
+    }
     // The request may fail between two refreshes; the next refresh reports the failure.
     pending.catch(() => undefined);
     try {
@@ -135,6 +134,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
       isRootReplaced = true;
       nextRequestMs = Math.min(nextRequestMs, afterUpdateMs());
     }
+    if (keyOf(request()) !== requestKey) nextRequestMs = 0;
     if (issued !== null && wallMs() < nextRequestMs) return check(issued, trusted);
     try {
       const readTrusted = async () => recentRoots.extend(await readRoots(), chain);
@@ -172,6 +172,18 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     const present = await readRoots();
     if (hasRequestFailed && issued !== null) check(issued, present, true);
   });
+}
+
+type RequestedLeaf = ReturnType<RequestSourceOptions['request']>;
+
+function keyOf({ podUid, issuer, durationMs, commonName }: RequestedLeaf): string {
+  return JSON.stringify([podUid, issuer, durationMs, commonName]);
+}
+
+/** Returns what error messages call the parts of a requested certificate. */
+function namesOf({ issuer, namespace, pod }: RequestedLeaf): Record<'leafName' | 'chainName' | 'keyName', string> {
+  const chainName = `${issuer.kind} ${issuer.name}`;
+  return { leafName: `${namespace}.${pod} of ${chainName}`, chainName, keyName: 'The key made for the request' };
 }
 
 /**

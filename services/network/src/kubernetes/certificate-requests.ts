@@ -1,14 +1,6 @@
 /** The CertificateRequests of cert-manager in one namespace. Every method rejects with an ApiServerError. */
-import type { KubernetesObject, V1Condition } from '@kubernetes/client-node';
 import { type KubernetesClient, throwApiServerError } from './client.ts';
-
-/** The fields that are used. */
-interface CertificateRequest extends KubernetesObject {
-  readonly status?: {
-    readonly conditions?: readonly V1Condition[];
-    readonly certificate?: string;
-  };
-}
+import { type CertificateRequestObject, requestStateOf } from './request-state.ts';
 
 const type = { apiVersion: 'cert-manager.io/v1', kind: 'CertificateRequest' };
 
@@ -19,11 +11,7 @@ export function certificateRequests({ objects }: KubernetesClient, namespace: st
     },
     get: async (name: string) => {
       const request = await objects.read({ ...type, metadata: { namespace, name } }).catch(throwApiServerError);
-      const { conditions = [], certificate } = (request as CertificateRequest).status ?? {};
-      return {
-        conditions,
-        certificatePem: certificate === undefined ? null : Buffer.from(certificate, 'base64').toString(),
-      };
+      return requestStateOf(request as CertificateRequestObject);
     },
     /** Names of the requests with this label. */
     list: async (label: string) => {

@@ -16,7 +16,7 @@ export interface NetworkOptions {
   /**
    * Joins the network of this release from a pod, in place of `dir`, and needs `dataDir`. The pod gets the seeds, the roots
    * and a certificate of its own from the release, and is `ephemeral` by default. The chart's value `programs` must list
-   * the pod's service account.
+   * the pod's service account. `startNetwork` waits as long as the release or cert-manager is away, and tells `onError` why.
    */
   readonly kubernetes?: KubernetesRelease | undefined;
   /** The address for gossip, UDP and TCP. By default `0.0.0.0:9740`. */
@@ -46,6 +46,11 @@ export interface NetworkOptions {
    * reached. The library writes no output, so these errors are lost without this option.
    */
   readonly onError?: ((error: Error) => void) | undefined;
+  /**
+   * Aborts the start, such as a pod's wait for its release or its certificate. `startNetwork` then rejects with the
+   * signal's reason. After the start, the signal has no effect: call `stop`.
+   */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export type TestNetworkOptions = Pick<NetworkOptions, 'onError'>;

@@ -26,28 +26,58 @@ export type * from './api.ts';
 
 /**
  * Joins the network. The promise resolves when this member listens, and the other members appear a moment later. It rejects
- * with an error that names the cause, such as a wrong folder, a busy port, or a folder that another process uses.
+ * with an error that names the cause, such as a wrong folder, a busy port, or a folder that another process uses. In a pod, the
+ * promise waits for the release and for a certificate, until the option `signal` is aborted.
  */
 export async function startNetwork(given: NetworkOptions): Promise<Network> {
   const options = { ...given };
   checkOptions(options);
-  const pod = options.kubernetes === undefined ? null : await (await import('./pod.ts')).openPod(options.kubernetes);
-  const settings = readProgramSettings(options, pod?.options);
+  const { kubernetes, signal } = options;
+  signal?.throwIfAborted();
   const onError = isolated(options.onError);
+  const stopped = new AbortController();
+  const abortStart = (): void => stopped.abort();
+  signal?.addEventListener('abort', abortStart);
+  let pod: Pod | null = null;
+  const endRequests = async (): Promise<void> => {
+    stopped.abort();
+    await pod?.close();
+  };
+  try {
+    if (kubernetes !== undefined)
+      pod = await (await import('./pod.ts')).openPod({ release: kubernetes, signal: stopped.signal, onError });
+    return await startMember(options, { pod, stopped: stopped.signal, endRequests, onError });
+  } catch (error) {
+    await endRequests();
+    signal?.throwIfAborted();
+    throw error;
+  } finally {
+    signal?.removeEventListener('abort', abortStart);
+  }
+}
+
+interface StartContext {
+  readonly pod: Pod | null;
+  readonly stopped: AbortSignal;
+  /** Ends all requests to the Kubernetes API, and deletes a certificate request that waits. */
+  readonly endRequests: () => Promise<void>;
+  readonly onError: ErrorListener;
+}
+
+async function startMember(
+  options: NetworkOptions,
+  { pod, stopped, endRequests, onError }: StartContext,
+): Promise<Network> {
+  const settings = readProgramSettings(options, pod?.options);
   for (const warning of settings.warnings) onError(new Error(warning));
   const identity = await openOwnIdentity(settings, onError);
   const fatal = new AbortController();
-  const stopped = new AbortController();
-  const release = (): Promise<void> => {
-    stopped.abort();
-    return identity.release();
-  };
+  const release = (): Promise<void> => endRequests().finally(() => identity.release());
   try {
     const resources = await openResources({
       settings,
       identity,
       pod,
-      stopped: stopped.signal,
       onError,
       onFatalError: (error) => fatal.abort(error),
     });
@@ -57,9 +87,10 @@ export async function startNetwork(given: NetworkOptions): Promise<Network> {
       isReplica: settings.isReplica,
       onError,
     });
-    if (!fatal.signal.aborted) return toNetwork(program, resources, { fatal: fatal.signal, release, onError });
+    const failed = AbortSignal.any([fatal.signal, stopped]);
+    if (!failed.aborted) return toNetwork(program, resources, { fatal: fatal.signal, release, onError });
     await program.stop();
-    throw fatal.signal.reason as Error;
+    throw failed.reason as Error;
   } catch (error) {
     await release();
     throw error;
@@ -93,13 +124,12 @@ interface ResourceOptions {
   readonly settings: ProgramSettings;
   readonly identity: Identity;
   readonly pod: Pod | null;
-  readonly stopped: AbortSignal;
   readonly onError: ErrorListener;
   readonly onFatalError: ErrorListener;
 }
 
 async function openResources(options: ResourceOptions): Promise<MemberResources> {
-  const { settings, identity, pod, stopped, onError, onFatalError } = options;
+  const { settings, identity, pod, onError, onFatalError } = options;
   const log = logTo(onError);
   const checkQuicCertificates = await loadCertificateCheck(settings.transport, (reason) =>
     onError(tcpFallbackError(reason)),
@@ -109,7 +139,7 @@ async function openResources(options: ResourceOptions): Promise<MemberResources>
   const source = { cluster: settings.cluster, nodeId: identity.nodeId, wallMs: Date.now, checkQuicCertificates };
   const certificates = await (pod === null
     ? openFilesSource({ ...settings, ...source })
-    : pod.openCertificates({ ...source, file: storage(certificateFile), random, signal: stopped, onError }));
+    : pod.openCertificates({ ...source, file: storage(certificateFile), random }));
   return {
     settings,
     identity,

@@ -1,171 +1,158 @@
 /**
- * Lets a program in a pod join the network of a Helm release (docs/network/kubernetes.md). The library imports this file,
- * and with it the Kubernetes client, only for the option `kubernetes`.
+ * Lets a program in a pod join the network of a Helm release (docs/network/kubernetes.md). The library imports this file
+ * only for the option `kubernetes`.
  *
- * The token of the pod's service account tells who the pod is. The release has a ConfigMap with the seeds, the issuer and
- * the names of the objects that hold the roots, because a pod cannot mount these objects from another namespace.
+ * The token of the pod's service account tells who the pod is, and pod-release.ts follows the release. The pod waits for
+ * the release and for its first certificate as long as it takes, and tells `onError` why.
  */
-import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { V1ConfigMap, V1Secret } from '@kubernetes/client-node';
+import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
-import { parseJson } from '@starling/runtime/basics';
-import { parseRoots, type TrustedRoots } from '@starling/runtime/certificates';
 import type { CertificateSource, SourceOptions } from '../certificates/certificate-source.ts';
-import { type Issuer, submitRequest } from '../certificates/request/submission.ts';
-import { openRequestSource } from '../certificates/request-source.ts';
-import { StartError } from '../errors.ts';
-import { certificateRequests } from '../kubernetes/certificate-requests.ts';
-import { type KubernetesClient, openClient, throwApiServerError } from '../kubernetes/client.ts';
+import { type SigningJob, type SigningResult, submitRequest } from '../certificates/request/submission.ts';
+import { openRequestSource, type RequestSourceOptions } from '../certificates/request-source.ts';
+import { type PodIdentity, ServiceAccount, type ServiceAccountMount } from '../kubernetes/service-account.ts';
 import type { KubernetesRelease, NetworkOptions } from './api.ts';
 import type { ErrorListener } from './error-listener.ts';
+import { FollowedRelease, type ReleaseOptions } from './pod-release.ts';
+import { repeatUntilDone, type Waiting } from './repetition.ts';
 
-/** The content of the ConfigMap in charts/starling/templates/certificates/programs.yaml. */
-interface ReleaseSettings {
-  readonly options: Pick<NetworkOptions, 'cluster' | 'listen' | 'seeds' | 'operatorKeys'>;
-  readonly issuer: Issuer;
-  readonly durationS: number;
-  readonly commonName: string;
-  /** The Secrets whose `ca.crt` is a root. */
-  readonly anchors: readonly string[];
-  /** The ConfigMaps with further roots. */
-  readonly trustMaps: readonly string[];
-}
-
-interface ReleaseState {
-  readonly settings: ReleaseSettings;
-  readonly roots: TrustedRoots;
-}
-
-interface PodIdentity {
-  readonly namespace: string;
-  readonly pod: string;
-  readonly podUid: string;
-  readonly serviceAccount: string;
-}
-
-interface TokenClaims {
-  readonly 'kubernetes.io'?: {
-    readonly namespace: string;
-    readonly pod?: { readonly name: string; readonly uid: string };
-    readonly serviceaccount: { readonly name: string };
-  };
+export interface PodOptions {
+  readonly release: KubernetesRelease;
+  /** Ends every wait, and the following of the release. */
+  readonly signal: AbortSignal;
+  readonly onError: ErrorListener;
 }
 
 export interface PodCertificateOptions extends SourceOptions {
   readonly file: StoredFile;
   readonly random: Random;
-  /** Ends a request that still waits. */
-  readonly signal: AbortSignal;
-  readonly onError: ErrorListener;
 }
 
-export interface Pod {
-  /** The defaults that the release gives to the options of `startNetwork`. */
-  readonly options: NetworkOptions;
-  readonly openCertificates: (options: PodCertificateOptions) => Promise<CertificateSource>;
-}
-
-/** Tests replace what Kubernetes gives to a pod. */
-export interface PodEnvironment {
-  readonly tokenFile: string;
-  readonly openClient: () => KubernetesClient;
-  readonly monotonicMs: () => number;
-}
+/** Tests replace what Kubernetes gives to a pod, and the time. */
+export interface PodEnvironment extends ServiceAccountMount, Omit<Waiting, 'signal'> {}
 
 const realEnvironment: PodEnvironment = {
-  tokenFile: '/var/run/secrets/kubernetes.io/serviceaccount/token',
-  openClient,
+  folder: '/var/run/secrets/kubernetes.io/serviceaccount',
+  variables: process.env,
+  sleep: (ms, signal) => sleep(ms, undefined, { signal }),
   monotonicMs: () => performance.now(),
 };
 
-/** A new root reaches a program as soon as it reaches the volume of a node. */
-const rereadMs = 60_000;
+const certificatePatienceMs = 10_000;
+/** An upgrade changes the ConfigMap before the admission policy, which rejects the new issuer until it has changed too. */
+const pausesAfterRejectionMs = [1_000, 2_000, 4_000, 8_000, 15_000, 30_000];
+/** A pod that stops has this long to delete a request that still waits. */
+const cleanupMs = 2_000;
 
-/** @throws StartError */
-export async function openPod(release: KubernetesRelease, environment = realEnvironment): Promise<Pod> {
-  const identity = await readPodIdentity(environment.tokenFile);
-  const client = environment.openClient();
-  let state = await readRelease(client, release).catch((error: unknown) => {
-    throw new StartError(describeReadError(error, release, identity));
-  });
-  let readAtMs = environment.monotonicMs();
-  return {
-    options: { ...state.settings.options, ephemeral: true },
-    openCertificates: ({ signal, onError, ...options }) => {
-      let lastError = '';
-      const readRoots = async (): Promise<TrustedRoots> => {
-        if (environment.monotonicMs() - readAtMs < rereadMs) return state.roots;
-        readAtMs = environment.monotonicMs();
-        try {
-          state = await readRelease(client, release);
-          lastError = '';
-        } catch (error) {
-          const text = describeReadError(error, release, identity);
-          if (text !== lastError) onError(new Error(`The present roots stay in use. ${text}`));
-          lastError = text;
-        }
-        return state.roots;
-      };
-      const { issuer, durationS, commonName } = state.settings;
-      return openRequestSource({
+/** Resolves when the release has been read. @throws StartError outside a pod, or the reason of the signal */
+export async function openPod(options: PodOptions, environment = realEnvironment): Promise<Pod> {
+  const account = await ServiceAccount.open(environment);
+  const releaseOptions = { ...options, account, sleep: environment.sleep, monotonicMs: environment.monotonicMs };
+  try {
+    return new Pod(await FollowedRelease.open(releaseOptions), releaseOptions);
+  } catch (error) {
+    account.close();
+    throw error;
+  }
+}
+
+/** Ends a request that waits for an issuer which the release no longer has. */
+class IssuerChangedError extends Error {}
+
+export class Pod {
+  readonly #release: FollowedRelease;
+  readonly #options: ReleaseOptions;
+  /** Aborts the calls for a certificate request, which outlast the pod's signal by `cleanupMs`. */
+  readonly #cleanup = new AbortController();
+  #submission: Promise<unknown> = Promise.resolve();
+
+  constructor(release: FollowedRelease, options: ReleaseOptions) {
+    this.#release = release;
+    this.#options = options;
+    options.signal.addEventListener('abort', () => setTimeout(() => this.#cleanup.abort(), cleanupMs).unref());
+  }
+
+  get identity(): PodIdentity {
+    return this.#options.account.identity;
+  }
+
+  /** The defaults that the release gives to the options of `startNetwork`. */
+  get options(): NetworkOptions {
+    return { ...this.#release.state.settings.options, ephemeral: true };
+  }
+
+  /** Resolves when the pod has a certificate. Rejects only when the signal is aborted. */
+  async openCertificates(options: PodCertificateOptions): Promise<CertificateSource> {
+    const open = (): Promise<CertificateSource> =>
+      openRequestSource({
         ...options,
-        request: {
-          ...identity,
-          issuerNamespace: release.namespace,
-          issuer,
-          durationMs: durationS * 1_000,
-          commonName: commonName || null,
-        },
-        readRoots,
-        // An upgrade of the release may change the issuer and the duration, and restarts no program.
-        submit: (job) =>
-          submitRequest(
-            { ...job, issuer: state.settings.issuer, durationS: state.settings.durationS },
-            {
-              requests: certificateRequests(client, job.namespace),
-              sleep: (ms) => sleep(ms, undefined, { signal }),
-              random: options.random,
-              onWaiting: (reason) => reason !== null && onError(new Error(`The certificate request waits: ${reason}`)),
-            },
-          ),
+        request: () => this.#request(),
+        readRoots: async () => this.#release.state.roots,
+        submit: (job) => (this.#submission = this.#submit(job, options.random)),
       });
-    },
-  };
-}
+    const source = await repeatUntilDone(open, {
+      ...this.#options,
+      patienceMs: certificatePatienceMs,
+      onFailure: (cause) =>
+        this.#options.onError(new Error(`This pod has not joined, and keeps trying: ${cause.message}`, { cause })),
+    });
+    return { ...source, onOutdated: (listener) => this.#release.onRead(listener) };
+  }
 
-async function readPodIdentity(tokenFile: string): Promise<PodIdentity> {
-  const token = await readFile(tokenFile, 'utf8').catch(() => '');
-  const claims = parseJson(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()) as TokenClaims | undefined;
-  const own = claims?.['kubernetes.io'];
-  if (own?.pod === undefined)
-    throw new StartError(
-      `The option kubernetes needs the token of a pod in ${tokenFile}. Run the program in a pod, without automountServiceAccountToken: false.`,
-    );
-  return { namespace: own.namespace, pod: own.pod.name, podUid: own.pod.uid, serviceAccount: own.serviceaccount.name };
-}
+  /** Call this method after the signal was aborted. Resolves when a waiting request is deleted, or after `cleanupMs`. */
+  async close(): Promise<void> {
+    await this.#submission.catch(() => undefined);
+    this.#options.account.close();
+  }
 
-async function readRelease({ objects }: KubernetesClient, release: KubernetesRelease): Promise<ReleaseState> {
-  const readData = async (kind: 'ConfigMap' | 'Secret', name: string): Promise<Record<string, string>> => {
-    const reference = { apiVersion: 'v1', kind, metadata: { namespace: release.namespace, name } };
-    return (await objects.read<V1ConfigMap | V1Secret>(reference).catch(throwApiServerError)).data ?? {};
-  };
-  const name = `${release.release}-programs`;
-  const settings = parseJson((await readData('ConfigMap', name))['starling.json'] ?? '') as ReleaseSettings | undefined;
-  if (settings === undefined) throw new StartError(`The ConfigMap ${name} is not from the chart of Starling.`);
-  const pems = new Map<string, string>();
-  for (const anchor of settings.anchors)
-    pems.set(`Secret ${anchor}`, Buffer.from((await readData('Secret', anchor))['ca.crt'] ?? '', 'base64').toString());
-  for (const map of settings.trustMaps)
-    for (const [key, pem] of Object.entries(await readData('ConfigMap', map)))
-      if (/\.(?:crt|pem)$/.test(key)) pems.set(`${key} of ConfigMap ${map}`, pem);
-  return { settings, roots: parseRoots(pems, `The release ${release.namespace}/${release.release}`) };
-}
+  #request(): ReturnType<RequestSourceOptions['request']> {
+    const { issuer, durationS, commonName } = this.#release.state.settings;
+    return {
+      ...this.identity,
+      issuerNamespace: this.#options.release.namespace,
+      issuer,
+      durationMs: durationS * 1_000,
+      commonName: commonName || null,
+    };
+  }
 
-function describeReadError(error: unknown, { namespace, release }: KubernetesRelease, pod: PodIdentity): string {
-  const start = `Cannot read the settings of the release ${release} in the namespace ${namespace}`;
-  const { message, status } = error as Error & { readonly status?: number };
-  if (status !== 403) return `${start}: ${message}`;
-  return `${start}. Check both names, and add ${pod.namespace}/${pod.serviceAccount} to the chart's value "programs".`;
+  /** Submits the request, and submits it again while an upgrade of the release may be the cause of its rejection. */
+  async #submit(job: SigningJob, random: Random): Promise<SigningResult> {
+    const { signal, sleep: pause } = this.#options;
+    for (const pauseMs of pausesAfterRejectionMs) {
+      const result = await this.#submitToPresentIssuer(job, random);
+      if (result.ok || result.reason.code !== 'forbidden') return result;
+      await pause(pauseMs, signal);
+    }
+    return this.#submitToPresentIssuer(job, random);
+  }
+
+  async #submitToPresentIssuer(job: SigningJob, random: Random): Promise<SigningResult> {
+    const { account, signal, sleep: pause, onError } = this.#options;
+    // The known settings serve if this reading fails. The following of the release reports a lasting failure.
+    await this.#release.read().catch(() => undefined);
+    const { configMap, settings } = this.#release.state;
+    const { issuer, durationS } = settings;
+    try {
+      return await submitRequest(
+        { ...job, issuer, durationS, owningConfigMap: configMap },
+        {
+          requests: account.certificateRequests(job.namespace, this.#cleanup.signal),
+          sleep: async (ms) => {
+            await pause(ms, signal);
+            if (!isDeepStrictEqual(issuer, this.#release.state.settings.issuer)) throw new IssuerChangedError();
+          },
+          random,
+          onWaiting: (reason) => {
+            if (reason !== null && !signal.aborted) onError(new Error(`The certificate request waits: ${reason}`));
+          },
+        },
+      );
+    } catch (error) {
+      if (error instanceof IssuerChangedError) return this.#submitToPresentIssuer(job, random);
+      throw error;
+    }
+  }
 }

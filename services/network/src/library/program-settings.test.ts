@@ -44,6 +44,7 @@ it.each([
   [{ kubernetes, ...directories }, 'The option kubernetes replaces the option certificateDir.'],
   [{ ...directories, seed: [] }, '"seed" is no option of startNetwork; did you mean seeds?'],
   [{ ...directories, seeds: 'a:9740' }, 'The option seeds must be an array of strings.'],
+  [{ ...directories, signal: new AbortController() }, 'The option signal must be an AbortSignal.'],
   [{ ...directories, name: '' }, 'The option name must be a string that is not empty.'],
   [{ ...directories, name: 'two words' }, 'The option name is invalid: '],
   [{ ...directories, labels: { port: 80 } }, 'The label "port" must be a string'],

@@ -1,6 +1,6 @@
 /**
  * Reads the settings of a program from the options of `startNetwork`, and from the folder that `starling join --dir` has
- * written. An option replaces the folder's setting. The environment has no effect.
+ * written. An option replaces the folder's setting. The environment sets nothing.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -34,7 +34,15 @@ const directoryOptions = ['certificateDir', 'trustDir', 'dataDir'] as const;
 /** Each of these options has the name of its setting in `definitions`. */
 const settingOptions = ['listen', 'name', 'cluster', 'seeds', 'operatorKeys', ...directoryOptions] as const;
 const listOptions: readonly string[] = ['seeds', 'operatorKeys'];
-const optionNames: readonly string[] = ['dir', 'kubernetes', 'labels', 'ephemeral', 'onError', ...settingOptions];
+const optionNames: readonly string[] = [
+  'dir',
+  'kubernetes',
+  'labels',
+  'ephemeral',
+  'onError',
+  'signal',
+  ...settingOptions,
+];
 
 /**
  * @param options have passed `checkOptions`
@@ -72,12 +80,16 @@ export function checkOptions(options: NetworkOptions): void {
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
   if (unknown !== undefined)
     throw new StartError(`"${unknown}" is no option of startNetwork${suggestName(unknown, optionNames) || '.'}`);
-  const { kubernetes, ephemeral, labels } = options;
+  const { kubernetes, ephemeral, labels, signal } = options;
   if (kubernetes === undefined) checkFolderOptions(options);
   else checkPodOptions(options);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw new StartError('The option ephemeral must be true or false.');
+  if (signal !== undefined && typeof signal?.throwIfAborted !== 'function')
+    throw new StartError('The option signal must be an AbortSignal.');
   if (labels !== undefined) checkLabels(labels);
+  // A pod may wait long for its release, so a wrong value is rejected before that wait.
+  variablesOfOptions(options);
 }
 
 function checkFolderOptions(options: NetworkOptions): void {

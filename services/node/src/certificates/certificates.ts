@@ -24,7 +24,7 @@ export async function openCertificateSource(
     const source =
       certificates.source === 'files'
         ? await openFilesSource({ ...common, certificateDir: certificates.directory })
-        : await openRequestSource({ ...common, request: certificates, readRoots: () => readRoots(trustDir) });
+        : await openRequestSource({ ...common, request: () => certificates, readRoots: () => readRoots(trustDir) });
     const { uri } = source.current();
     if (isProgramCertificate({ cluster, uri }))
       throw new StartError(`The certificate ${uri} is for a program. A node needs spiffe://${cluster}/leaf/<name>.`);

@@ -52,7 +52,6 @@ export async function requestCertificate(options: RequestOptions): Promise<Issue
     podUid,
     namespace: issuerNamespace ?? namespace,
     name: `${isProgram ? `${namespace}.${pod}` : pod}-${randomBytes(5).toString('hex')}`,
-    isOwnerless: isProgram,
     issuer,
     durationS: Math.floor(durationMs / 1_000),
     signingRequestPem,

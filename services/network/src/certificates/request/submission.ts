@@ -11,8 +11,8 @@ export interface SigningJob {
   readonly namespace: string;
   /** The admission policy requires the pod's name (`NAMESPACE.POD` of a program), a hyphen, and letters or digits. */
   readonly name: string;
-  /** True for the request of a program, since a pod cannot own an object of another namespace. */
-  readonly isOwnerless?: boolean;
+  /** The release's ConfigMap owns the request of a program, since a pod cannot own an object of another namespace. */
+  readonly owningConfigMap?: { readonly name: string; readonly uid: string };
   readonly issuer: Issuer;
   readonly durationS: number;
   readonly signingRequestPem: string;
@@ -92,15 +92,19 @@ const installCertManager =
   'helm install cert-manager oci://quay.io/jetstack/charts/cert-manager --namespace cert-manager --create-namespace --set crds.enabled=true,global.leaderElection.namespace=cert-manager --wait';
 
 export function manifestOf(job: SigningJob): object {
+  const { owningConfigMap: map } = job;
+  const owner = map
+    ? { kind: 'ConfigMap', name: map.name, uid: map.uid }
+    : { kind: 'Pod', name: job.pod, uid: job.podUid };
   return {
     apiVersion: 'cert-manager.io/v1',
     kind: 'CertificateRequest',
     metadata: {
       name: job.name,
       namespace: job.namespace,
-      labels: { 'app.kubernetes.io/managed-by': 'starling-node', [podLabel]: job.podUid },
-      // cert-manager never removes requests that others made; this request is deleted with its pod.
-      ownerReferences: job.isOwnerless ? [] : [{ apiVersion: 'v1', kind: 'Pod', name: job.pod, uid: job.podUid }],
+      labels: { 'app.kubernetes.io/managed-by': map ? 'starling-program' : 'starling-node', [podLabel]: job.podUid },
+      // cert-manager never removes requests that others made; this request is deleted with its owner.
+      ownerReferences: [{ apiVersion: 'v1', ...owner }],
     },
     spec: {
       request: Buffer.from(job.signingRequestPem).toString('base64'),
@@ -127,15 +131,14 @@ export async function submitRequest(job: SigningJob, options: SubmissionOptions)
     for (const name of earlier) await poll(() => requests.delete(name).catch(on(404, undefined)));
     // The name is random: if it exists, an earlier attempt created it and its answer was lost.
     await poll(() => requests.create(manifestOf(job)).catch(on(409, undefined)));
-    const result = await poll(async () => toResult(job, await requests.get(job.name)));
-    // Nobody else would ever remove a request without an owner. A failed removal must not cost the certificate.
-    if (job.isOwnerless) await requests.delete(job.name).catch(() => undefined);
-    return result;
+    return await poll(async () => toResult(job, await requests.get(job.name)));
   } catch (error) {
     if (!(error instanceof ApiServerError)) throw error;
     return failure(error.status === 401 || error.status === 403 ? 'forbidden' : 'failed', error.message);
   } finally {
     onWaiting(null);
+    // A program's request would outlast its pod, also if the pod stops now. A failed removal must not cost the certificate.
+    if (job.owningConfigMap) await requests.delete(job.name).catch(() => undefined);
   }
 }
 
