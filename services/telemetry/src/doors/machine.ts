@@ -25,8 +25,9 @@ export {
 export { consumerSettings } from '../machine/settings.ts';
 export { openSystemHost } from '../machine/system-host.ts';
 export { applicationSource, isOfApplication } from '../measuring/application-source.ts';
-export { Increase, isFirstEvents, Total } from '../measuring/increase.ts';
+export { Increase, Total } from '../measuring/increase.ts';
 export { askMountHelper } from '../measuring/mount-helper.ts';
+export { NewCounters } from '../measuring/new-counters.ts';
 export { askOwnMounts, type NoteUnread } from '../measuring/own-mounts.ts';
 export type { PrometheusSeries } from '../measuring/prometheus-text.ts';
 export type { RankedReading } from '../measuring/reading.ts';
@@ -42,3 +43,4 @@ export {
   type UserMetricSources,
 } from '../measuring/user-metrics.ts';
 export { openPage, type TextLimits, TextReader, watchTextFiles, withoutQuery } from '../measuring/user-sources.ts';
+export { WholeReadings } from '../measuring/whole-readings.ts';

@@ -2,15 +2,6 @@
 
 /** A total that falls by less than this share was rounded, or has lost a part. It has not begun again at zero. */
 const smallChange = 1 / 8;
-const maxFirstEvents = 1_000;
-
-/**
- * A program creates many counters with their first event, but an exporter may also begin to show a counter with a long past.
- * Returns true if a counter that appears with this total counts from zero.
- */
-export function isFirstEvents(total: number): boolean {
-  return total > 0 && total <= maxFirstEvents;
-}
 
 /** Returns by how much one counter increased since the previous total. It remembers that total while the counter is absent. */
 export class Increase {
@@ -20,6 +11,8 @@ export class Increase {
   #last: number | undefined;
   /** The total before the last total, if the last total was lower. */
   #beforeAnomaly: number | undefined;
+  /** The largest increase between two totals so far, and at least one event. */
+  #largestStep = 1;
 
   /**
    * @param owner decides what a reset means. A program counts from zero after a restart, so its new total is an
@@ -36,13 +29,19 @@ export class Increase {
     const start = this.#continuedTotal(total) ?? last;
     // Adding such a jump to a sum would round all later increases to 0.
     const isJump = Math.abs(total - start) > Number.MAX_SAFE_INTEGER;
-    // A program soon counts a few events again, so each fall of such a count is a restart.
-    const isFewEvents = this.#isOfProgram && isSmallCount(last, total);
-    this.#beforeAnomaly = total < last && !isFewEvents ? last : undefined;
+    const isEachFallReset = this.#isOfProgram && this.#couldRecount(last, total);
+    this.#beforeAnomaly = total < last && !isEachFallReset ? last : undefined;
     this.#last = total;
-    this.change = changeOf(start, total, isFewEvents);
+    this.change = changeOf(start, total, isEachFallReset);
     if (isJump) return 0;
-    return Math.max(0, this.change === 'reset' && this.#isOfProgram ? total : total - start);
+    const increase = Math.max(0, this.change === 'reset' && this.#isOfProgram ? total : total - start);
+    this.#largestStep = Math.max(this.#largestStep, increase);
+    return increase;
+  }
+
+  /** Returns true for a count of events that a restarted program, at its known pace, would reach again within two reads. */
+  #couldRecount(last: number, total: number): boolean {
+    return Number.isInteger(last) && Number.isInteger(total) && last <= 2 * this.#largestStep;
   }
 
   /** A counter that was wrong once continues where it was. A young counter of a program soon passes that total anyway. */
@@ -53,13 +52,9 @@ export class Increase {
   }
 }
 
-function isSmallCount(last: number, total: number): boolean {
-  return isFirstEvents(last) && Number.isInteger(last) && Number.isInteger(total);
-}
-
-function changeOf(start: number, total: number, isFewEvents: boolean): Increase['change'] {
+function changeOf(start: number, total: number, isEachFallReset: boolean): Increase['change'] {
   if (total >= start) return 'rise';
-  return !isFewEvents && total > start * (1 - smallChange) ? 'dip' : 'reset';
+  return !isEachFallReset && total > start * (1 - smallChange) ? 'dip' : 'reset';
 }
 
 /**

@@ -122,17 +122,19 @@ export function userMetricCollector(
     }
     previous = current;
     const scrapes = reports.filter(({ kind }) => kind === 'exporter');
-    const haveAllAnswered = scrapes.every(({ state }) => state === 'ok' || state === 'unmeasured');
-    reports.push(...selection.reports(scrapes.length > 0 && haveAllAnswered));
+    const nowMs = machine.clock.now().monotonicMs;
+    const wholeAtMs = new Map(reports.map((report) => [sourceId(report), wasReadWhole(report) ? nowMs : null]));
+    reports.push(...selection.reports(scrapes.length > 0 && scrapes.every(wasReadWhole)));
     const read = [...current.values()].flatMap((series) => [...series.values()]);
     // Quantiles get the room in the gossip that the other series leave.
     read.sort((a, b) => Number(isQuantile(a)) - Number(isQuantile(b)));
-    const measurements = [
-      ...newCounters.beginAtZero(read, reports, machine.clock.now().monotonicMs),
-      ...derivedCountersOf(read, untyped),
-    ];
+    const measurements = [...newCounters.beginAtZero(read, wholeAtMs, nowMs), ...derivedCountersOf(read, untyped)];
     return { measurements: [...measurements, { metric: droppedUserSeries, value: 0 }], reports };
   };
+}
+
+function wasReadWhole({ state }: SourceReport): boolean {
+  return state === 'ok' || state === 'unmeasured';
 }
 
 function isQuantile({ original }: Measurement): boolean {

@@ -116,16 +116,21 @@ it('a rule sees a first failure whole, and not a fraction of that failure', asyn
   expect(applications.readings()).toMatchObject([{ value: 1 }]);
 });
 
-it('a first upload counts with its bytes, and a counter that appears with a large total is marked', async () => {
-  const upload = '# TYPE upload summary\nupload_sum 5000000\nupload_count 1\n';
-  const readAfter = async (page: string) => {
-    pages = { a: page };
+it('a counter that appears on a known page counts from zero, and the first page counts nothing, at any size', async () => {
+  pages = { a: 'jobs_total 12\n' };
+  await rounds([target('a')]);
+  pages = { a: 'jobs_total 12\nerrors_total 1500\n' };
+  await rounds([target('a')], 2);
+  applications.series();
+  expect(values()).toEqual({ 'jobs_total{service="shop/web"}': 0, 'errors_total{service="shop/web"}': 1_500 });
+});
+
+it('the counter of a database that returns after a failed request continues where it was', async () => {
+  for (const page of ['commits_total 5000000', undefined, 'database_up 0', 'commits_total 5000150']) {
+    pages = page === undefined ? {} : { a: `${page}\n` };
     await rounds([target('a')]);
-    return applications.series().some(({ isInterrupted }) => isInterrupted);
-  };
-  expect([await readAfter('jobs 1\n'), await readAfter(upload)]).toEqual([false, false]);
-  expect(values()['upload_sum{service="shop/web"}']).toBe(5e6);
-  expect(await readAfter(`${upload}errors_total 1500\n`)).toBe(true);
+  }
+  expect(values()['commits_total{service="shop/web"}']).toBe(150);
 });
 
 it('a counter is unknown while its replica fails, so that its backlog is no spike', async () => {

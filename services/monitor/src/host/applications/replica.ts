@@ -5,7 +5,7 @@ import type { Probes } from '../../platform/probes/probes.ts';
 import { type PrometheusSeries, type TextLimits, TextReader, UntypedCounters } from '@starling/telemetry/machine';
 import type { Sample } from './combined-series.ts';
 import { matchesName } from './declaration.ts';
-import { type PageTotal, ReplicaCounters } from './replica-counters.ts';
+import { type PageReading, type PageTotal, ReplicaCounters } from './replica-counters.ts';
 import type { SeriesNames } from './series-names.ts';
 import { type Obstacle, type Page, unreadable } from './target.ts';
 
@@ -47,8 +47,6 @@ export class Replica {
    * the series is left out.
    */
   #known: ReadonlyMap<string, MetricDefinition | string> | null = null;
-  /** The place and the selection of the last good page; null if a part of that page was not read. */
-  #scope: string | null = null;
 
   constructor(names: SeriesNames) {
     this.#names = names;
@@ -77,15 +75,19 @@ export class Replica {
     const limit = describeLimit(reader.reachedLimit);
     if (series.length === 0 && error !== undefined)
       return { samples: null, obstacle: limit ?? unreadable(`port ${port}: the page is not in the Prometheus format`) };
-    const scope = error === undefined ? JSON.stringify([port, path, selection]) : null;
-    const { samples, cutMetrics, flaw } = this.#take(series, scope, roundMs);
+    const { samples, cutMetrics, flaw } = this.#take(series, {
+      scope: JSON.stringify([port, path, selection]),
+      isWhole: error === undefined,
+      followsFailure: this.hasMissedRound,
+      atMs: roundMs,
+    });
     // A limit ends the reading in the middle of the last metric.
     const lastNames = series.slice(limit === null ? series.length : -1).map(({ name }) => name);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
     return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], lacksEvents: this.#counters.lacksEvents };
   }
 
-  #take(series: readonly PrometheusSeries[], scope: string | null, roundMs: number): TakenPage {
+  #take(series: readonly PrometheusSeries[], reading: PageReading): TakenPage {
     const known = new Map<string, MetricDefinition | string>();
     const values: PageValues = { gauges: [], totals: new Map() };
     const cutMetrics = new Set<string>();
@@ -100,23 +102,19 @@ export class Replica {
       } else if (Number.isFinite(line.value)) this.#addValue(values, key, metric, line);
     }
     const { gauges, totals } = values;
-    const increases = this.#counters.read(totals, this.#describePreviousPage(scope), roundMs);
+    const increases = this.#counters.read(totals, reading);
     this.#known = known;
-    this.#scope = scope;
     return { samples: [...gauges, ...increases], cutMetrics: [...cutMetrics], flaw: flaw ?? this.#describeErratic() };
   }
 
   #addValue({ gauges, totals }: PageValues, key: string, metric: MetricDefinition, line: PrometheusSeries): void {
     const { value, type, isUntyped } = line;
-    if (type === 'counter') return void totals.set(key, { metric, total: value });
+    // The previous page may have had the series without a number, or without its line TYPE.
+    const hasPast = [key, key.replace('counter', 'gauge')].some((one) => this.#known?.has(one));
+    if (type === 'counter') return void totals.set(key, { metric, total: value, hasPast });
     gauges.push({ metric, value });
     const counter = isUntyped === true ? this.#untyped.counterOf(metric, value) : null;
     if (counter !== null) totals.set(key, { metric: counter, total: value, hasPast: true });
-  }
-
-  #describePreviousPage(scope: string | null): 'whole' | 'other' | 'failed' {
-    if (scope === null || scope !== this.#scope) return 'other';
-    return this.hasMissedRound ? 'failed' : 'whole';
   }
 
   #describeErratic(): string | undefined {

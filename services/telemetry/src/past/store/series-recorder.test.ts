@@ -28,8 +28,8 @@ it("a replica's number that is used again has no rate for the time in which no r
 
 it.each([
   ['has passed its old total', { value: 500 }, []],
-  ['has a large new total', { value: 5_000 }, []],
-  ['has its first few events', { value: 30, beganAtMs: 135_000 }, [2]],
+  ['has a lower total in a new source', { value: 30 }, []],
+  ['has begun anew in a known source', { value: 30, beganAtMs: 135_000 }, [2]],
 ])('a counter that returns and %s has no rate for the time of its absence', (_, reading, rates) => {
   const recorder = new SeriesRecorder();
   const metric = { name: 'jobs_total', attributes: {}, unit: '1', type: 'counter' } as const;

@@ -4,7 +4,7 @@
  */
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from '../../measuring/application-source.ts';
-import { Increase, isFirstEvents } from '../../measuring/increase.ts';
+import { Increase } from '../../measuring/increase.ts';
 import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesReading } from '../series.ts';
 
 /** A reading of a collector, or of the hook `series`. */
@@ -120,8 +120,8 @@ function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: num
   // A rate needs an earlier total.
   if (increase !== undefined && (isFirst || elapsedMs <= 0)) return false;
   const isReset = series.increase?.change === 'reset';
-  // A counter that returns may have begun anew and passed its old total, so only its first few events count.
-  const hasFirstEvents = isReset && beganAtMs !== undefined && isFirstEvents(value);
+  // A counter that returns may have begun anew and passed its old total, so only a lower total counts.
+  const hasFirstEvents = isReset && beganAtMs !== undefined;
   if (increase !== undefined && absentAtMs !== null && !hasFirstEvents) return false;
   // The total under a replica's number falls only when that number is used again, so the series did not exist in between.
   if (isReset && isOfApplication([series.source])) return false;
