@@ -395,31 +395,29 @@ describe('exporters', () => {
       ['a 1\n', 'a 2\n', 'b 3\n'].map((page) => startExporter((_, response) => response.end(page))),
     );
     const exporters = open({ exporters: urls, selected: ['a'] });
-    expect(await exporters.values()).toEqual({ a: 1, [`a{instance="${urls[1]?.slice('http://'.length)}"}`]: 2 });
+    expect(await exporters.values()).toEqual({
+      [`a{instance="${urls[0]?.slice('http://'.length)}"}`]: 1,
+      [`a{instance="${urls[1]?.slice('http://'.length)}"}`]: 2,
+    });
     expect(exporters.sources().map(({ state }) => state)).toEqual(['ok', 'ok', 'unmeasured']);
   });
 
-  it('keep the ids of their series when an earlier one omits a series', async () => {
-    let page = 'up 0\n';
-    const first = await startExporter((_, response) => response.end(page));
+  it('do not take over the series of an exporter that is down when the node starts', async () => {
+    const first = await startExporter((_, response) => response.writeHead(503).end());
     const second = await startExporter((_, response) => response.end('up 1\n'));
-    const sources = { exporters: [first, second], selected: ['up'] };
-    const ofSecond = { [`up{instance="${second.slice('http://'.length)}"}`]: 1 };
-    const exporters = open(sources);
-    expect(await exporters.values()).toEqual({ up: 0, ...ofSecond });
-    const labelled = (await exporters.readSlow()).find(({ metric }) => 'instance' in metric.attributes);
-    expect(labelled?.sources).toEqual([second, first].map((url) => `exporter ${url.slice('http://'.length)}`));
-    page = 'other 1\n';
-    expect(await exporters.values()).toEqual(ofSecond);
+    const exporters = open({ exporters: [first, second], selected: ['up'] });
+    expect(await exporters.values()).toEqual({ [`up{instance="${second.slice('http://'.length)}"}`]: 1 });
+    const labelled = (await exporters.readSlow()).find(({ metric }) => metric.name === 'up');
+    expect(labelled?.formerAttributes).toEqual({});
   });
 
   it('keep their own label "instance"', async () => {
     const page = 'up{instance="a"} 1\nup{instance="b"} 0\n';
     const urls = await Promise.all([0, 1].map(() => startExporter((_, response) => response.end(page))));
-    const exporter = `exporter="${urls[1]?.slice('http://'.length)}"`;
+    const [first, exporter] = urls.map((url) => `exporter="${url.slice('http://'.length)}"`);
     expect(await open({ exporters: urls, selected: ['up'] }).values()).toEqual({
-      'up{instance="a"}': 1,
-      'up{instance="b"}': 0,
+      [`up{${first},instance="a"}`]: 1,
+      [`up{${first},instance="b"}`]: 0,
       [`up{${exporter},instance="a"}`]: 1,
       [`up{${exporter},instance="b"}`]: 0,
     });

@@ -55,8 +55,8 @@ interface Source {
   readonly kind: 'directory' | 'file' | 'exporter';
   readonly name: string;
   readonly outcome: Outcome<MetricsText>;
-  /** The exporters before this exporter. */
-  readonly earlier?: readonly Pick<SourceReport, 'kind' | 'name'>[];
+  /** True for an exporter if the settings name several exporters. */
+  readonly isOneOfSeveral?: boolean;
   /** The directory of a file. */
   readonly parent?: Pick<SourceReport, 'kind' | 'name'>;
 }
@@ -143,12 +143,12 @@ function isQuantile({ original }: Measurement): boolean {
 
 function derivedCountersOf(measurements: readonly Measurement[], untyped: UntypedCounters): Measurement[] {
   return measurements.flatMap((measurement): Measurement | [] => {
-    const { metric, value, isUntyped } = measurement;
+    const { metric, value, isUntyped, sources, formerAttributes } = measurement;
     const counter =
       isUntyped === true && typeof value === 'number' && Number.isFinite(value)
         ? untyped.counterOf(metric, value)
         : null;
-    return counter === null ? [] : { metric: counter, value, sources: measurement.sources, rank: 'derived' };
+    return counter === null ? [] : { metric: counter, value, sources, formerAttributes, rank: 'derived' };
   });
 }
 
@@ -225,54 +225,26 @@ function exporterReader(
   return (budget, closing) => {
     rest = budget.rest;
     return Promise.all(
-      exporters.map(async ({ name, poller }, i) => ({
+      exporters.map(async ({ name, poller }) => ({
         kind: 'exporter',
         name,
-        earlier: exporters.slice(0, i).map((one) => ({ kind: 'exporter', name: one.name })),
+        isOneOfSeveral: urls.length > 1,
         outcome: await poller.poll(closing),
       })),
     );
   };
 }
 
-// oxlint-disable-next-line complexity
 function addSource(
-  { kind, name, outcome, parent, earlier = [] }: Source,
+  source: Source,
   previous: Series,
-  { wallMs, owners, counts }: Round,
+  round: Round,
 ): { readonly series: Series; readonly report: SourceReport } {
-  const series = new Map<string, Measurement>();
-  const sources = [{ kind, name }, ...(parent === undefined ? [] : [parent])].map(sourceId);
-  // After a restart, a series gets its label back only when the exporter with which it collides answers.
-  const ofLabelled = [...sources, ...earlier.map(sourceId)];
+  const { name, outcome } = source;
+  const { owners, counts } = round;
   const { value: text } = outcome;
-  let reason = outcome.reason ?? (text?.isCut === true ? `${text.error}: ${budgetText}` : text?.error);
-  for (const given of text === undefined ? [] : newestSamplesOf(text)) {
-    const one = kind === 'exporter' ? distinguish(given, name, previous, owners) : given;
-    const id = idOf(one);
-    const original = withTimestampMs(one, text?.timestampUnitMs);
-    const error = errorOfSeries(original, owners.get(id), name, counts.read);
-    if (error !== null) {
-      reason ??= `line ${one.line}: ${error}`;
-      continue;
-    }
-    const metric = redefineMetric(one, previous.get(id)?.metric);
-    // The answer of an exporter is its present state, even if the exporter has measured earlier.
-    const outdated = kind === 'file' ? describeOutdated(original, wallMs) : undefined;
-    if (outdated !== undefined) reason ??= `line ${one.line}: ${outdated}`;
-    series.set(id, {
-      metric,
-      value: Number.isNaN(one.value) || outdated !== undefined ? null : one.value,
-      reason: outdated,
-      rank: rankOf(one),
-      obstacle: obstacleOf(one, metric, previous.get(id)),
-      isUntyped: one.isUntyped,
-      sources: one === given ? sources : ofLabelled,
-      original,
-    });
-    owners.set(id, name);
-    counts.read += 1;
-  }
+  const { series, error } = text === undefined ? { series: new Map() } : readSeries(source, text, previous, round);
+  const reason = outcome.reason ?? (text?.isCut === true ? `${text.error}: ${budgetText}` : (text?.error ?? error));
   // While a source has an error, a missing series is unknown and not gone.
   for (const [id, measurement] of reason === undefined && outcome.state === 'ok' ? [] : previous) {
     if (owners.has(id) || counts.kept >= wholeBudget.series) continue;
@@ -280,14 +252,58 @@ function addSource(
     owners.set(id, name);
     counts.kept += 1;
   }
+  return { series, report: reportOf(source, reason, series.size) };
+}
+
+/** Returns the series of a text, and the error of the first line that gives no value. */
+function readSeries(
+  source: Source,
+  text: MetricsText,
+  previous: Series,
+  { wallMs, owners, counts }: Round,
+): { readonly series: Map<string, Measurement>; readonly error?: string | undefined } {
+  const { kind, name, parent } = source;
+  const series = new Map<string, Measurement>();
+  const sources = [{ kind, name }, ...(parent === undefined ? [] : [parent])].map(sourceId);
+  let firstError: string | undefined;
+  for (const given of newestSamplesOf(text)) {
+    const { one, formerAttributes } = labelByExporter(given, source);
+    const id = idOf(one);
+    const original = withTimestampMs(one, text.timestampUnitMs);
+    const error = errorOfSeries(original, owners.get(id), name, counts.read);
+    if (error !== null) {
+      firstError ??= `line ${one.line}: ${error}`;
+      continue;
+    }
+    const metric = redefineMetric(one, previous.get(id)?.metric);
+    // The answer of an exporter is its present state, even if the exporter has measured earlier.
+    const outdated = kind === 'file' ? describeOutdated(original, wallMs) : undefined;
+    if (outdated !== undefined) firstError ??= `line ${one.line}: ${outdated}`;
+    series.set(id, {
+      metric,
+      value: Number.isNaN(one.value) || outdated !== undefined ? null : one.value,
+      reason: outdated,
+      rank: rankOf(one),
+      obstacle: obstacleOf(one, metric, previous.get(id)),
+      isUntyped: one.isUntyped,
+      sources,
+      formerAttributes,
+      original,
+    });
+    owners.set(id, name);
+    counts.read += 1;
+  }
+  return { series, error: firstError };
+}
+
+function reportOf({ kind, name, outcome }: Source, reason: string | undefined, seriesCount: number): SourceReport {
   const report = { kind, name, durationMs: outcome.durationMs, modifiedAtMs: outcome.value?.modifiedAtMs };
-  if (outcome.state === 'pending') return { series, report: { ...report, state: 'pending' } };
-  if (reason !== undefined)
-    return { series, report: { ...report, state: 'failed', reason, isTimeout: outcome.isTimeout } };
+  if (outcome.state === 'pending') return { ...report, state: 'pending' };
+  if (reason !== undefined) return { ...report, state: 'failed', reason, isTimeout: outcome.isTimeout };
   // A program may create a metric only with its first event, so this is no failure.
-  if (kind === 'exporter' && series.size === 0)
-    return { series, report: { ...report, state: 'unmeasured', reason: 'it has none of the selected metrics' } };
-  return { series, report: { ...report, state: 'ok' } };
+  if (kind === 'exporter' && seriesCount === 0)
+    return { ...report, state: 'unmeasured', reason: 'it has none of the selected metrics' };
+  return { ...report, state: 'ok' };
 }
 
 /** A series may have several samples with timestamps. As in Prometheus, the first sample of a millisecond counts. */
@@ -328,18 +344,18 @@ function redefineMetric(series: PrometheusSeries, previous: MetricDefinition | u
 }
 
 /**
- * Many programs have the same metrics, so a later exporter is told apart as in Prometheus. The later exporter keeps its
- * label, or it would take over a series that the earlier exporter omits.
+ * Many programs have the same metrics, so with several exporters each series names its exporter, as in Prometheus. Only the
+ * settings decide that, or one exporter would take over the series of another exporter that is down.
  */
-function distinguish(
+function labelByExporter(
   series: PrometheusSeries,
-  exporter: string,
-  previous: Series,
-  owners: ReadonlyMap<string, string>,
-): PrometheusSeries {
-  const label = Object.hasOwn(series.labels, 'instance') ? 'exporter' : 'instance';
-  const labelled = { ...series, labels: { ...series.labels, [label]: exporter } };
-  return (owners.get(idOf(series)) ?? exporter) !== exporter || previous.has(idOf(labelled)) ? labelled : series;
+  { kind, name, isOneOfSeveral }: Source,
+): { readonly one: PrometheusSeries } & Pick<Measurement, 'formerAttributes'> {
+  if (kind !== 'exporter') return { one: series };
+  const { labels } = series;
+  const withExporter = { ...labels, [Object.hasOwn(labels, 'instance') ? 'exporter' : 'instance']: name };
+  if (isOneOfSeveral === true) return { one: { ...series, labels: withExporter }, formerAttributes: labels };
+  return { one: series, formerAttributes: withExporter };
 }
 
 /** A part of a histogram's buckets would mislead, and all of them would fill the gossip and the store. */

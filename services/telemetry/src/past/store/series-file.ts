@@ -125,6 +125,16 @@ export class SeriesFile {
     return series;
   }
 
+  /** Gives a series other attributes or another source, and keeps its values. Returns null if the definition does not fit. */
+  redefine(series: SlotSeries, changes: Pick<SeriesDefinition, 'attributes' | 'source'>): SlotSeries | null {
+    const redefined = { ...series, ...changes };
+    const entry = encodeEntry(redefined);
+    if (entry === null) return null;
+    this.slots[series.slot] = redefined;
+    this.#unsavedEntries.set(series.slot, entry);
+    return redefined;
+  }
+
   /**
    * Counts `seconds` of measuring in the given minute, which is a Unix time divided by a minute.
    * @param surveyedSeconds the time for which this measurement tells which series exist

@@ -10,6 +10,7 @@ import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type S
 /** A reading of a collector, or of the hook `series`. */
 interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value' | 'readAtMs' | 'isOlderThanNode'> {
   readonly beganAtMs?: number;
+  readonly formerAttributes?: RecordedValue['formerAttributes'];
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
   /** The rank that the collectors give to a reading (measuring/reading.ts). */
@@ -129,7 +130,8 @@ function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: num
   return true;
 }
 
-function trackedOf(id: string, { metric, source, sources, rank, isOlderThanNode = false }: RecorderInput): Tracked {
+function trackedOf(id: string, input: RecorderInput): Tracked {
+  const { metric, source, sources, rank, isOlderThanNode = false, formerAttributes } = input;
   const isOfUser = rank === 'user' || rank === 'job' || rank === 'derived';
   return {
     id,
@@ -138,6 +140,7 @@ function trackedOf(id: string, { metric, source, sources, rank, isOlderThanNode 
     source: source ?? (isOfUser ? (sources?.[0] ?? rank) : machineSource),
     isPrivate: false,
     isOlderThanNode,
+    formerAttributes,
     value: Number.NaN,
     seconds: 1,
     increase: metric.type === 'counter' ? new Increase('program') : null,

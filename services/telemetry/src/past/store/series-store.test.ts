@@ -215,3 +215,17 @@ it.each([
     expect(covered).toEqual([60 * minutes, seconds]);
   },
 );
+
+it('a series continues under its new labels, also after a restart, but never as the series of another source', async () => {
+  const machine = await new VirtualStore().start();
+  await machine.run(2, () => [usage('db', 1, 'exporter a')]);
+  const formerAttributes = { service: 'db' };
+  const relabelled = [
+    { ...usage('of-b', 9, 'exporter b'), formerAttributes },
+    { ...usage('of-a', 2, 'exporter a'), formerAttributes },
+  ];
+  await machine.run(2, () => relabelled);
+  await machine.store.close();
+  await machine.start();
+  expect(await machine.values(1, 4)).toEqual({ 'of-a': [1, 1, 2, 2], 'of-b': [null, null, 9, 9] });
+});

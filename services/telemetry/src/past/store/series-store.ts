@@ -217,11 +217,35 @@ export class SeriesStore {
     const cached = this.#byValue.get(recorded);
     if (cached === null) return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     if (cached !== undefined && this.#all.has(cached)) return cached;
-    const { unit, isPrivate } = recorded;
-    if (isPrivate) return undefined;
-    const series = this.#byKey.get(keyOf(recorded.id, unit)) ?? (mayAdmit ? this.#admit(recorded, nowMs) : undefined);
+    if (recorded.isPrivate) return undefined;
+    const series = this.#continueStored(recorded) ?? (mayAdmit ? this.#admit(recorded, nowMs) : undefined);
     if (series !== undefined) this.#byValue.set(recorded, series);
     return series;
+  }
+
+  /** Returns the stored series that a value continues, and gives that series the value's attributes and source. */
+  #continueStored({
+    id,
+    unit,
+    metric,
+    source: wholeSource,
+    formerAttributes,
+  }: RecordedValue): StoredSeries | undefined {
+    const source = storedSourceOf(wholeSource);
+    const changes = { attributes: metric.attributes, source };
+    const same = this.#byKey.get(keyOf(id, unit));
+    if (same !== undefined) return same.entry.source === source ? same : (this.#redefine(same, changes) ?? same);
+    if (formerAttributes === undefined) return undefined;
+    const former = this.#byKey.get(keyOf(metricId({ name: metric.name, attributes: formerAttributes }), unit));
+    return former?.entry.source === source ? this.#redefine(former, changes) : undefined;
+  }
+
+  #redefine(series: StoredSeries, changes: Pick<SeriesDefinition, 'attributes' | 'source'>): StoredSeries | undefined {
+    const entry = series.file.redefine(series.entry, changes);
+    if (entry === null) return undefined;
+    this.#all.delete(series);
+    this.#byKey.delete(keyOf(series.id, entry.unit));
+    return this.#register(series.file, entry);
   }
 
   #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
