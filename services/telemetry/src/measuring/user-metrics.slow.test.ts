@@ -345,7 +345,7 @@ describe('exporters', () => {
     servers.at(-1)?.close();
     const urls = [...[...failing, stopped].map((url) => `${url}?token=hidden`), good];
     const exporters = open({ exporters: urls, selected: ['a', 'good'] });
-    expect(await exporters.values()).toEqual({ good: 1 });
+    expect(await exporters.values()).toEqual({ [`good{instance="${urls.at(-1)?.slice('http://'.length)}"}`]: 1 });
     expect(exporters.reasons()).toEqual([
       'other side closed',
       'it redirects to another address',
