@@ -245,6 +245,7 @@ interface ListedFields {
     | 'text';
   'operator/invitations':
     | 'expiresAt'
+    | 'isProgram'
     | 'isSender'
     | 'issuedAt'
     | 'key'

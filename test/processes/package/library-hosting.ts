@@ -56,7 +56,7 @@ export async function expectWorkingBundles(folder: string): Promise<void> {
   const member = join(emptyFolder(), 'member');
   await run(folder, 'npm', ['install', '--prefer-offline', esbuild]);
   await shell(`npx starling init --seeds 127.0.0.1:${port}`);
-  await shell(`npx starling invite member --notify none | npx starling join - --dir ${member}`);
+  await shell(`npx starling invite member --program | npx starling join - --dir ${member}`);
   writeFileSync(join(folder, 'app.js'), program);
   const commands = [...commandsOf('npx esbuild', []), ...commandsOf('mkdir -p dist', [])];
   expect(commands).toHaveLength(2);

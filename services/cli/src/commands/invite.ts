@@ -1,4 +1,4 @@
-/** `starling invite`: signs the certificates of one host. */
+/** `starling invite`: signs the certificates of one host, or of one program. */
 import { fchmodSync, fstatSync } from 'node:fs';
 import { defineCommand, type Values } from '../command.ts';
 import { openPortsIfInvited } from '../compose/closed-ports.ts';
@@ -11,21 +11,28 @@ import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.ts';
 import { type HostKeys, joinRemotely, requestKeys } from '../hosts/ssh.ts';
 import { commandName } from '../installation.ts';
 import { jsonFlag, printResult } from '../terminal.ts';
-import { commandExitCodes, UsageError } from '../usage.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 
 export const inviteDeclaration = {
   name: 'invite',
   group: 'Machines',
   rank: 2,
-  summary: 'admit a host: over SSH, or with an invitation on standard output',
+  summary: 'admit a host or a program: over SSH, or with an invitation on standard output',
   details:
     'With --ssh, the keys are made on the host and never leave it. An invitation contains them, so it is a lasting secret. A new invitation renews the certificates of the node and of its gateway.',
-  examples: ['invite web-1 --ssh root@web-1 --page', 'invite web-3 > web-3.invitation'],
-  arguments: { name: { help: 'the name of the host', required: true } },
+  examples: [
+    'invite web-1 --ssh root@web-1 --page',
+    'invite web-3 > web-3.invitation',
+    'invite kitchen --program > kitchen.invitation',
+  ],
+  arguments: { name: { help: 'the name of the host or the program', required: true } },
   flags: {
     ssh: { value: 'destination', help: 'join the host through ssh, such as root@web-1 or ssh://admin@web-1:2222' },
     page: {
       help: 'also serve the web UI on this host',
+    },
+    program: {
+      help: 'admit a program that uses the library; it can publish and listen, but cannot run a node or use the API',
     },
     labels: { value: 'labels', list: true, help: 'labels of the host, such as zone=a,rack=7' },
     days: { value: 'number', help: 'the lifetime of the certificates; by default that of the root' },
@@ -48,7 +55,9 @@ export const invite = defineCommand({
   ...inviteDeclaration,
   async run(values): Promise<number> {
     const { ssh, json } = values;
-    const plan = await planInvitation(openFolder(values), values);
+    const folder = openFolder(values);
+    if (invitesProgram(folder, values)) return printInvitation(await planProgramInvitation(folder, values), json);
+    const plan = await planInvitation(folder, values);
     if (ssh === undefined) return printInvitation(plan, json);
     const invitation = await signHostKeys(plan, ssh, await requestKeys(ssh, plan.hasPage));
     return reportJoin(plan, await joinRemotely(ssh, invitation, json ? process.stderr : process.stdout), json);
@@ -61,6 +70,35 @@ export function openFolder({ name, days, labels = '', dir }: InviteValues): Oper
   const folder = new OperatorFolder(dir);
   folder.network();
   return folder;
+}
+
+/**
+ * Returns true with `--program`, and for the name of an admitted program, so that a renewal never adds the rights of a node.
+ * @param nodeFlags further flags that only a node can use, by name
+ * @throws CommandError, UsageError
+ */
+export function invitesProgram(
+  folder: OperatorFolder,
+  { name, program, ssh, page }: InviteValues,
+  nodeFlags: Readonly<Record<string, unknown>> = {},
+): boolean {
+  const admitted = folder.admittedHost(name);
+  if (!program && admitted?.isProgram !== true) return false;
+  const [flag] = Object.entries({ ssh, page, ...nodeFlags }).find(([, value]) => Boolean(value)) ?? [];
+  if (flag !== undefined && program) throw new UsageError(`Use either --program or --${flag}, which is for a node.`);
+  if (flag !== undefined)
+    throw new CommandError(
+      `${name} is a program, and --${flag} is for a node. Choose another name, or run "${commandName()} revoke ${name}" first.`,
+    );
+  if (folder.hasInvitedPage(name) || admitted?.sshDestination !== undefined)
+    throw new CommandError(`${name} is a host with a node. Give the program a name of its own.`);
+  return true;
+}
+
+/** The invitation of a program has no gateway, and removes the receivers that the program's folder may have. */
+export async function planProgramInvitation(folder: OperatorFolder, values: InviteValues): Promise<InvitationPlan> {
+  const plan = await planInvitation(folder, values);
+  return { ...plan, order: { ...plan.order, isProgram: true, notify: '' } };
 }
 
 export async function planInvitation(

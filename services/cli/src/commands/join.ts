@@ -10,7 +10,13 @@ import { ownAddresses } from '../hosts/addresses.ts';
 import { applyHostChange, parseHostChange } from '../hosts/host-change.ts';
 import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host-folder.ts';
 import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.ts';
-import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.ts';
+import {
+  type Invitation,
+  isForProgram,
+  typedLabelsError,
+  maxInvitationBytes,
+  parseInvitation,
+} from '../hosts/invitation.ts';
 import { openPortOf, pageUrlOf } from '../hosts/page-address.ts';
 import { applyRootStep, operatorKeysOf, parseRootStep, type PolicyState, type RootStep } from '../hosts/root-steps.ts';
 import { installedWords } from '../hosts/ssh.ts';
@@ -90,7 +96,7 @@ export function joinCommand(hooks?: JoinHooks): Command {
       const error = typedLabelsError(labels ?? '');
       if (error !== null) throw new UsageError(`--labels: ${error}.`);
       const given = await readInvitation(file);
-      if (dir === undefined) requireSystemd('join');
+      if (dir === undefined) requireNodeHost(given);
       const invitation = checkInvitation(host, { ...given, labels: labels ?? given.labels }, Date.now(), newRoot);
       const print = linePrinter(json);
       if (!invitation.operatorKeys.every((key) => given.operatorKeys.includes(key))) print(oldKeysNotice);
@@ -103,11 +109,22 @@ export function joinCommand(hooks?: JoinHooks): Command {
   });
 }
 
+/** @throws CommandError unless the invitation is for a node, and systemd can run that node */
+function requireNodeHost(invitation: Invitation): void {
+  if (isForProgram(invitation))
+    throw new CommandError(
+      `The invitation is for the program ${invitation.name}, and starts no node. Name the program's folder with --dir.`,
+    );
+  requireSystemd('join');
+}
+
 function joinFolder(host: HostFolder, invitation: CheckedInvitation, dir: string, print: Print): void {
   const hadJoined = host.has('node');
   const hasChanged = installInvitation(host, invitation, { group: null, defaults: {}, onNotice: print });
-  print(`${host.path} has the files of ${invitation.name}. Run: ${commandName()} node --dir ${dir}`);
-  if (!host.has('gateway')) print('A program of your own can pass this folder to startNetwork instead.');
+  const nextStep = isForProgram(invitation)
+    ? 'Pass this folder to startNetwork as the option dir.'
+    : `Run: ${commandName()} node --dir ${dir}`;
+  print(`${host.path} has the files of ${invitation.name}. ${nextStep}`);
   if (hadJoined && hasChanged) print('If it runs already, restart it: its settings may have changed.');
   if (host.has('gateway'))
     print(`For the page: ${commandName()} gateway --dir ${dir}\nIts token is in ${host.tokenFile}.`);

@@ -1,8 +1,9 @@
 /** An invitation: all that a host needs to join, as text that survives a mail. */
 import { createHash } from 'node:crypto';
-import { parseJson, printable } from '@starling/contract';
-import { descriptorError, isClusterName, isNodeId } from '@starling/gossip/format';
+import { parseJson, printable, soleUriOf } from '@starling/contract';
+import { descriptorError, isClusterName, isNodeId, parseSpiffeId } from '@starling/gossip/format';
 import { describeJoinedLabels, parseSeeds, readLabels } from '@starling/runtime';
+import { parseCertificates } from '@starling/runtime/certificates';
 import { CommandError } from '../usage.ts';
 
 /** What all hosts of a network have in common. */
@@ -98,13 +99,19 @@ export function networkSettingsError({
   return parsed.ok ? null : parsed.reason;
 }
 
+/** Returns true if the invitation's certificate has only the rights of a program. */
+export function isForProgram({ node }: Invitation): boolean {
+  return parseSpiffeId(soleUriOf(parseCertificates(node.certificate)?.[0]) ?? '')?.form === 'program';
+}
+
 export function formatInvitation(invitation: Invitation): string {
   const body = Buffer.from(JSON.stringify({ version, ...invitation }));
   const lines = Buffer.concat([body, checksumOf(body)])
     .toString('base64')
     .match(/.{1,64}/g);
+  const command = isForProgram(invitation) ? `starling join FILE --dir ${invitation.name}` : 'sudo starling join FILE';
   return [
-    `Starling invitation for ${invitation.name}. On that host, run: sudo starling join FILE`,
+    `Starling invitation for ${invitation.name}. On that host, run: ${command}`,
     'Keep it secret: it admits a host until it is revoked.',
     begin,
     ...(lines ?? []),

@@ -30,6 +30,8 @@ export interface IssuedInvitation {
   /** ISO 8601. */
   readonly issuedAt: string;
   readonly expiresAt: string;
+  /** Present if the certificate has only the rights of a program. */
+  readonly isProgram?: true;
   /** Present if the invitation contains receivers of notifications. */
   readonly isSender?: true;
   /** The host of `invite --ssh`. Later invitations name this host as a seed while no other seed runs. */
@@ -48,6 +50,8 @@ export interface InvitationOrder {
   readonly name: string;
   readonly labels: string;
   readonly days: number;
+  /** True for a certificate with only the rights of a program (PROTOCOL 3.8). */
+  readonly isProgram?: boolean;
   /** The receivers of notifications; an empty text removes the host's receivers, and undefined keeps them. */
   readonly notify?: string | undefined;
   readonly sshHost?: string | undefined;
@@ -170,11 +174,11 @@ export class OperatorFolder {
     const trusted = await readRoots(this.file('trust'), '--dir').catch((error: Error) => {
       throw new CommandError(error.message);
     });
-    const issue = async (form: 'leaf' | 'gateway', key: Uint8Array): Promise<OpenSslCertificate> => {
+    const issue = async (form: 'leaf' | 'program' | 'gateway', key: Uint8Array): Promise<OpenSslCertificate> => {
       const leaf = await makeLeaf(root, Uint8Array.from(key), formatSpiffeId({ form, cluster, name }), days);
       return new OpenSslCertificate(new Uint8Array(leaf.rawData));
     };
-    const node = await issue('leaf', nodeKey);
+    const node = await issue(order.isProgram === true ? 'program' : 'leaf', nodeKey);
     const page = pageKey && (await issue('gateway', pageKey));
     const pageUrl = settings?.[pageUrlVariable];
     const issued: IssuedInvitation = {
@@ -183,6 +187,7 @@ export class OperatorFolder {
       pageKey: page && keyIdOf(page.decoded),
       issuedAt: new Date().toISOString(),
       expiresAt: new Date(node.decoded.notAfterMs).toISOString(),
+      ...(order.isProgram === true && { isProgram: true }),
       ...(Boolean(notify) && { isSender: true }),
       ...(sshHost !== undefined && { sshHost }),
       ...(sshDestination !== undefined && { sshDestination }),
@@ -233,9 +238,14 @@ export class OperatorFolder {
     return [...newest.values()].filter(({ key, expiresAt }) => !revokedKeys.has(key) && Date.parse(expiresAt) > nowMs);
   }
 
+  /** Returns the newest invitation of this name, even an expired invitation, unless it is revoked. */
+  admittedHost(name: string): IssuedInvitation | undefined {
+    return this.admittedHosts(0).find((host) => host.name === name);
+  }
+
   /** Returns true if an invitation of this host has had a gateway, even an expired one, unless it is revoked. */
   hasInvitedPage(name: string): boolean {
-    return this.admittedHosts(0).some((host) => host.name === name && host.pageKey !== null);
+    return (this.admittedHost(name)?.pageKey ?? null) !== null;
   }
 
   /** Oldest first. */

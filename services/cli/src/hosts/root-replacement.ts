@@ -146,13 +146,15 @@ export async function replaceOnHosts(
   return result;
 }
 
-function orderOf({ name, days }: KnownHost): Omit<InvitationOrder, 'nodeKey' | 'pageKey'> {
+function orderOf(folder: OperatorFolder, { name, days }: KnownHost): Omit<InvitationOrder, 'nodeKey' | 'pageKey'> {
+  // A program stays a program, also if it was revoked and the operator has named it again.
+  const isProgram = folder.invitations().findLast((invitation) => invitation.name === name)?.isProgram === true;
   // The host keeps its labels and its receivers.
-  return { name, days, labels: '', onlyRenewsPage: true };
+  return { name, days, isProgram, labels: '', onlyRenewsPage: true };
 }
 
 async function writeInvitation(folder: OperatorFolder, host: KnownHost): Promise<string> {
-  const order = { ...orderOf(host), sshDestination: host.destination };
+  const order = { ...orderOf(folder, host), sshDestination: host.destination };
   const invitation = await makeInvitation(folder, order, host.hasPage === true);
   folder.setSender(host.name, host.isSender);
   const file = folder.file('pending', `${host.name}.invitation`);
@@ -168,7 +170,7 @@ async function inviteAgain(folder: OperatorFolder, host: ReachedHost, access: Ho
     host.hasPage ?? report.hasPage,
   );
   const route = { sshHost: hostOfDestination(destination), sshDestination: destination };
-  const invitation = await folder.invite({ ...orderOf(host), ...route, nodeKey, pageKey });
+  const invitation = await folder.invite({ ...orderOf(folder, host), ...route, nodeKey, pageKey });
   folder.setSender(name, isSender);
   // The host keeps its own operator keys until the last round. No other host gets them.
   const operatorKeys = [...new Set([...invitation.operatorKeys, ...report.operatorKeys])];

@@ -57,7 +57,8 @@ export function overlapFileOf(host: HostFolder): string {
 /** A host that was renamed is still known to the operator's folder by the name in its certificate. */
 export function isNameOf(host: HostFolder, name: string): boolean {
   const { STARLING_NAME: ownName = name } = host.variables('node');
-  return ownName === name || soleUriOf(ownChain(host)[0])?.endsWith(`/leaf/${name}`) === true;
+  const uri = soleUriOf(ownChain(host)[0]) ?? '';
+  return ownName === name || ['leaf', 'program'].some((form) => uri.endsWith(`/${form}/${name}`));
 }
 
 export function ownChain(host: HostFolder): X509Certificate[] {

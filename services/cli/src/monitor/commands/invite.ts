@@ -3,8 +3,10 @@ import { defineCommand } from '../../command.ts';
 import {
   inviteDeclaration,
   type InvitationPlan,
+  invitesProgram,
   openFolder,
   planInvitation,
+  planProgramInvitation,
   printInvitation,
   reportJoin,
   signHostKeys,
@@ -51,11 +53,22 @@ export const invite = defineCommand({
   async run(values): Promise<number> {
     const { name, ssh, page, json } = values;
     const folder = openFolder(values);
-    const notify = await chooseReceivers(folder, name, values.notify, values.sender);
+    const { sender, logs, 'public-sites': publicSites } = values;
+    const nodeFlags = {
+      notify: values.notify && readNotifyFlag(values.notify),
+      sender,
+      logs,
+      'public-sites': publicSites,
+    };
+    if (invitesProgram(folder, values, nodeFlags)) {
+      const program = await planProgramInvitation(folder, values);
+      return printInvitation({ ...program, result: { ...program.result, receivers: [] } }, json);
+    }
+    const notify = await chooseReceivers(folder, name, values.notify, sender);
     announceReceivers(name, notify ?? '');
     const settings = {
-      ...(values.logs && { STARLING_LOGS: 'true' }),
-      ...(values['public-sites'] && { STARLING_PUBLIC_SITES: 'true' }),
+      ...(logs && { STARLING_LOGS: 'true' }),
+      ...(publicSites && { STARLING_PUBLIC_SITES: 'true' }),
     };
     const { order, hasPage, result } = await planInvitation(folder, values);
     const plan = {

@@ -74,6 +74,16 @@ it('invite says so when no node answers, and --sender then gives the receivers',
   expect((await operator('invite', 'e', '--sender')).stderr).toContain('has no receivers');
 });
 
+it('a program gets no receivers, although the network lacks senders', async () => {
+  const { operator, receiversOf } = await setUp();
+  await operator('invite', 'a', '--notify', 'none');
+  expect(await receiversOf('kitchen', '--program')).toEqual([]);
+  expect(await receiversOf('kitchen')).toEqual([]);
+  expect(await receiversOf('kitchen', '--notify', 'none')).toEqual([]);
+  expect((await operator('invite', 'kitchen', '--sender')).stderr).toContain('--sender is for a node');
+  expect(await receiversOf('d')).toEqual(['ntfy ntfy.sh']);
+});
+
 it('without a gateway, a seed answers to a certificate of the folder, and a seed of another network is not believed', async () => {
   const { folder, host } = await setUp();
   const serveAs = async (seed: HostFolder, requestCert: boolean): Promise<string> => {
