@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { FindingsResponse } from '@starling/monitor/api';
+import type { FindingsResponse, RulesResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';
 import { openNetwork, run, startCapped, urlOf } from './capped-node.ts';
 import type { NodeProcess, ProcessNetwork } from './node-process.ts';
@@ -70,4 +70,16 @@ it('a node evaluates 500 rules on 10,000 series, and its peer never suspects it'
   writeFileSync(join(network.folder, 'metrics', 'a.prom'), seriesText('depth', 10_000));
   await expect.poll(async () => JSON.stringify(await peer.get('/v1/findings')), poll).toContain('Queue q9999 is deep');
   expect(await peer.metric('starling_member_changes_total', 'state="suspect"')).toBe(0);
+});
+
+it('a node evaluates 500 rules on the same 2,000 series, and refuses the rules beyond its budget', async () => {
+  const deep = { metric: 'depth', above: 1, text: 'Queue {queue} is deep' };
+  const rules = Object.fromEntries(
+    Array.from({ length: 503 }, (_, i) => [`deep-${i}`, i < 500 ? deep : { ...deep, over: '1m' }]),
+  );
+  const { node } = await startWith({ 'a.prom': seriesText('depth', 2_000) }, rules);
+  await expect.poll(() => findingsOf(node), poll).toContain('Queue q1999 is deep');
+  expect(await findingsOf(node)).toMatch(/deep-502 is doubtful: it is not evaluated.*1,250,000 pairs/);
+  const report = await get<RulesResponse>(node, '/v1/rules');
+  expect(report?.rules.filter(({ series }) => series === 2_000)).toHaveLength(502);
 });

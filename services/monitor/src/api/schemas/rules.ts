@@ -9,7 +9,7 @@ export const ruleInfo = object({
   doubts: { type: 'array', items: { type: 'string' }, description: 'Why it may not do what its author meant' },
   matches: {
     type: 'array',
-    description: 'Its series, the worst first; at most 1,000',
+    description: 'Its series, the worst first; at most 1,000, and about 20,000 for all rules',
     items: object({
       metric: { type: 'string', description: 'Id of the series' },
       state: {

@@ -7,6 +7,7 @@ import type { Reading } from '@starling/telemetry/feature';
 import { LabelIndex } from './label-index.ts';
 import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.ts';
 import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records';
+import { budgetAdvice, PairBudget } from './pair-budget.ts';
 import { faultMetrics, type Rule, type Rules } from './rules.ts';
 import { type SavedSeries, WatchedRule } from './watched-rule.ts';
 import type { Withdrawal, WithdrawalReason } from './withdrawals.ts';
@@ -84,7 +85,7 @@ export class ConditionMonitor {
       this.#rules.set(name, watched);
       if (before === undefined || isSame) continue;
       this.#changedRules.add(name);
-      for (const { judgement } of watched.series) judgement.isRuleChanged = true;
+      for (const { judgement } of watched.listSeries(0)) judgement.isRuleChanged = true;
     }
     this.#current = saved?.current ?? [];
     this.#savedById = new Map(this.#current.map((one) => [one.id, one]));
@@ -125,33 +126,46 @@ export class ConditionMonitor {
     const failedSources = new Set(
       failed.map(({ metric: { attributes } }) => `${attributes['kind']} ${attributes['source']}`),
     );
-    for (const watched of this.#rules.values()) {
-      const { where, fallback } = watched.rule;
-      const readingsOf = (name: string): readonly Reading[] =>
-        index.candidates(name, name === fallback?.metric ? undefined : where);
-      watched.update(readingsOf, { now, isComplete, failedSources });
-    }
+    const context = { now, isComplete, failedSources, budget: new PairBudget() };
+    const admitted = this.rules.flatMap((watched) => {
+      const candidates = index.candidates(watched.rule.metric, watched.rule.where);
+      watched.admit(candidates, context);
+      return watched.isRefused ? [] : { watched, candidates };
+    });
+    for (const { watched } of admitted) watched.keepFaulty(context.budget);
+    for (const { watched, candidates } of admitted)
+      watched.update((name) => (name === watched.rule.metric ? candidates : index.candidates(name)), context);
     const changes = this.#changes(now);
     this.#changedRules.clear();
     return changes;
   }
 
   save(): SavedConditions {
-    const rules = this.rules.map((one) => ({
-      name: one.name,
-      definition: definitionOf(one.rule),
-      series: one.save(),
-      isUnmatched: one.isUnmatched,
-    }));
-    const used = rules.filter(({ series, isUnmatched }) => series.length > 0 || isUnmatched);
-    const total = used.reduce((sum, { series }) => sum + series.length, 0);
+    const used = this.rules.filter(({ savedCount, isUnmatched }) => savedCount > 0 || isUnmatched);
+    const total = used.reduce((sum, { savedCount }) => sum + savedCount, 0);
     const perRule = total <= maxSavedSeries ? total : Math.ceil(maxSavedSeries / used.length);
-    return { rules: used.map((one) => ({ ...one, series: one.series.slice(0, perRule) })), current: this.#current };
+    const rules = used.map((watched) => ({
+      name: watched.name,
+      definition: definitionOf(watched.rule),
+      series: watched.save(perRule),
+      isUnmatched: watched.isUnmatched,
+    }));
+    return { rules, current: this.#current };
+  }
+
+  /** Adds one warning for all rules that the budget cuts, under the name of the first such rule. */
+  #withBudgetNotice(notices: readonly Notice[]): readonly Notice[] {
+    const [first, ...others] = this.rules.filter((rule) => describeBudgetCut(rule) !== null);
+    if (first === undefined) return notices;
+    const id = `rule-doubtful:${first.name}`;
+    const value = `${describeBudgetCut(first)}${others.length === 0 ? '' : `. Further such rules: ${others.length}`}`;
+    const notice = { id, text: `The rule ${first.name} is doubtful: ${value}`, facts: { value, rule: first.name } };
+    return [notice, ...notices.filter((other) => other.id !== id)];
   }
 
   #changes({ monotonicMs, wallMs }: Now): ConditionChanges | null {
     const previous = this.#all;
-    const notices = this.#notices.map((notice): Condition => {
+    const notices = this.#withBudgetNotice(this.#notices).map((notice): Condition => {
       const sinceMs = previous.get(notice.id)?.sinceMs ?? Math.round(wallMs);
       return { ...notice, severity: 'warning', sinceMs, metric: '', value: 0, threshold: 0 };
     });
@@ -204,6 +218,7 @@ export class ConditionMonitor {
     const isNoData = ruleOf(condition) === 'no-data';
     const name = isNoData ? condition.id.slice('no-data:'.length) : ruleOf(condition);
     const watched = this.#rules.get(name);
+    if (watched?.isRefused === true) return 'unmeasured';
     const judgement = isNoData ? undefined : watched?.judgementOf(condition);
     if (judgement !== undefined) return judgement.isRuleChanged ? 'rule-changed' : null;
     if (watched === undefined || this.#changedRules.has(name)) return 'rule-changed';
@@ -224,6 +239,14 @@ export class ConditionMonitor {
     this.#savedById.delete(condition.id);
     return explanations.reduce(withExplanation, condition);
   }
+}
+
+/** Says what a rule leaves out because of the budget; null if the rule evaluates all its series. */
+export function describeBudgetCut({ isRefused, leftOutCount }: WatchedRule): string | null {
+  if (isRefused) return `it is not evaluated, since ${budgetAdvice}`;
+  return leftOutCount === 0
+    ? null
+    : `it leaves out ${leftOutCount} series that fire or lack a value, since ${budgetAdvice}`;
 }
 
 function withExplanation(condition: Condition, explanation: Explanation): Condition {

@@ -84,6 +84,11 @@ export class Judgement {
     return this.#measured === null ? null : this.#format(this.#measured);
   }
 
+  /** Returns true if the series has not fired lately, so that a rule without a time window may drop this state. */
+  isBlank(nowMs: number): boolean {
+    return this.#condition === null && this.#warning.isBlank(nowMs);
+  }
+
   /** Applies an edited rule. The collected values are kept if the rule's aggregation and time window are unchanged. */
   changeRule(rule: Rule): void {
     if (rule.measure !== this.#rule.measure || rule.overSeconds !== this.#rule.overSeconds) this.#window = null;

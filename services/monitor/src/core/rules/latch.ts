@@ -52,6 +52,11 @@ export class Latch {
     return this.#isSet;
   }
 
+  /** Returns true if the latch is not set, and remembers no bad value that would lengthen a later delay. */
+  isBlank(nowMs: number): boolean {
+    return !this.#isSet && nowMs - this.#badAtMs > memoryMs;
+  }
+
   /**
    * Call this when the metric has no value. A missing value is not a good value, so the delay before the condition resolves
    * starts again.

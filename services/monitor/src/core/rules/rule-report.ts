@@ -3,6 +3,7 @@ import type { NodeStatus } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import type { RuleInfo } from '@starling/monitor/api';
 import { suggestName } from '@starling/runtime';
+import { describeBudgetCut } from './condition-monitor.ts';
 import { MetricCatalog } from './metric-catalog.ts';
 import { ruleOf } from './overflow.ts';
 import { findRestingSeries, type StoredSeriesOf } from './resting-series.ts';
@@ -16,6 +17,8 @@ type Match = RuleInfo['matches'][number];
 const defaults: ReadonlyMap<string, Rule> = new Map(Object.entries(defaultRules as Rules));
 /** Maximum number of series that a response lists for one rule. */
 const maxMatches = 1_000;
+/** If a response would list more series than this, the rules share this number equally. */
+const maxMatchesOfAllRules = 20_000;
 
 /** Returns a rule in one line, such as `age of backup_timestamp_seconds where job=home above 90000`. */
 export function describeRule({ metric, measure, where, except, above, below, critical, overSeconds }: Rule): string {
@@ -91,11 +94,8 @@ export function summarizeRules(
     return series;
   };
   const allMetrics = programSeries.length === 0 ? metrics : [...metrics, ...programSeries];
-  const summaries = rules.map(({ name, rule, series, isUnmatched }) => {
+  const summaries = rules.map(({ name, rule, ownMetrics: own, isUnmatched }) => {
     const definition = rule === defaults.get(name) ? '' : describeRule(rule);
-    const own = series
-      .filter(({ judgement }) => judgement.rule !== rule.fallback)
-      .map(({ judgement }) => judgement.metric);
     // Resting series also count before the rule has settled, or the other nodes would report the rule after each restart.
     const mayRest = rule.expectsValues === true && (isUnmatched || own.length === 0);
     const matched = mayRest
@@ -134,8 +134,12 @@ export function reportOwnRules(
   metrics: readonly MetricDefinition[],
   programSeries: readonly MetricDefinition[] = [],
 ): RuleInfo[] {
-  return rules.map(({ name, rule, series, unusedPatterns }) => {
-    const hasOwnSeries = series.some(({ judgement }) => judgement.rule !== rule.fallback);
+  const total = rules.reduce((sum, { seriesCount }) => sum + Math.min(seriesCount, maxMatches), 0);
+  const limit = total <= maxMatchesOfAllRules ? maxMatches : Math.ceil(maxMatchesOfAllRules / rules.length);
+  return rules.map((watched) => {
+    const { name, rule, unusedPatterns } = watched;
+    const budgetCut = describeBudgetCut(watched);
+    const hasOwnSeries = watched.isRefused || watched.ownMetrics.length > 0;
     const isUnmatched = rule.expectsValues === true && !hasOwnSeries && selectedBy(rule, programSeries).length === 0;
     const mismatch = isUnmatched ? [describeMismatch(rule, [...metrics, ...programSeries])] : [];
     const named =
@@ -148,16 +152,18 @@ export function reportOwnRules(
       name,
       definition: describeRule(rule),
       isDefault: rule === defaults.get(name),
-      series: series.length,
+      series: watched.seriesCount,
       doubts: [
+        ...(budgetCut === null ? [] : [budgetCut]),
         ...(doubts.get(name) ?? []),
         ...mismatch,
         ...describeUnusedPatterns([...unusedPatterns, ...unusedExceptions]),
       ],
-      matches: series
+      matches: watched
+        .listSeries(limit)
         .map(matchOf)
         .sort((a, b) => rank(a) - rank(b))
-        .slice(0, maxMatches),
+        .slice(0, limit),
     };
   });
 }

@@ -5,7 +5,8 @@ import { isOfApplication } from '@starling/telemetry/machine';
 import type { Reading } from '@starling/telemetry/feature';
 import { writtenLabelsOf } from './masked-labels.ts';
 import { Judgement, type JudgementState } from './judgement.ts';
-import type { Condition } from '@starling/telemetry/records';
+import { type Condition, maxConditions } from '@starling/telemetry/records';
+import { isAlwaysTracked, needsTracking, type PairBudget } from './pair-budget.ts';
 import { isRecorded } from './recorded-readings.ts';
 import { oneForEachId, readingsForRule } from './replica-readings.ts';
 import type { Rule } from './rules.ts';
@@ -53,8 +54,16 @@ const missingAdvice = 'If that is intended, change the rule, for example with "o
 export class WatchedRule {
   readonly name: string;
   #rule: Rule;
-  /** The series that this rule watches, by series id. */
+  /** The tracked series, by series id. */
   readonly #series = new Map<string, WatchedSeries>();
+  /** The newest reading of each series that has no state of its own (pair-budget.ts), by series id. */
+  readonly #untracked = new Map<string, Reading>();
+  /** The number of series that are tracked only because they fire, have fired lately or lack a value. */
+  #faultyCount = 0;
+  /** True if the rule does not fit in the budget, and is not evaluated. */
+  isRefused = false;
+  /** The number of series that fire or lack a value, and that the budget has no room to track. */
+  leftOutCount = 0;
   /** The new ids of the series that were renamed in the last update, by their old ids. */
   readonly #renamed = new Map<string, string>();
   /**
@@ -94,8 +103,35 @@ export class WatchedRule {
     return this.#rule;
   }
 
-  get series(): readonly WatchedSeries[] {
+  get seriesCount(): number {
+    return this.#series.size + this.#untracked.size;
+  }
+
+  /** The series that the rule itself selects, without the series of its fallback. */
+  get ownMetrics(): MetricDefinition[] {
+    const tracked = this.#tracked.filter(({ judgement }) => judgement.rule !== this.#rule.fallback);
+    const metrics = tracked.map(({ judgement }) => judgement.metric);
+    for (const { metric } of this.#untracked.values()) metrics.push(metric);
+    return metrics;
+  }
+
+  get #tracked(): WatchedSeries[] {
     return [...this.#series.values()];
+  }
+
+  /** Returns all tracked series, and at most `maxUntracked` other series with a state that is made for the caller. */
+  listSeries(maxUntracked: number): WatchedSeries[] {
+    const untracked = this.#untracked
+      .values()
+      .take(maxUntracked)
+      .map((reading) => {
+        const series = this.#newSeries(reading);
+        // Without a time window, the value does not depend on the time.
+        if (series.judgement.canEvaluate(reading.value))
+          series.judgement.add(reading.value, reading, { monotonicMs: 0, wallMs: 0 });
+        return series;
+      });
+    return [...this.#series.values(), ...untracked];
   }
 
   /**
@@ -103,6 +139,7 @@ export class WatchedRule {
    * to deliver their first values.
    */
   get isUnmatched(): boolean {
+    if (this.isRefused) return false;
     const hasWaited = recordedName.test(this.#rule.metric) ? !this.#isEarly : this.#isSettled;
     if (!(hasWaited || this.#wasUnmatched) || this.#rule.expectsValues !== true) return false;
     return !this.#hasOwnSeries || this.unusedPatterns.length > 0;
@@ -111,14 +148,11 @@ export class WatchedRule {
   /** The patterns of the rule's `where` filter that match no series, although other patterns do. */
   get unusedPatterns(): string[] {
     if (this.#rule.where === undefined || !this.#hasOwnSeries) return [];
-    return findUnusedPatterns(
-      this.#rule.where,
-      this.series.map(({ judgement }) => judgement.metric),
-    );
+    return findUnusedPatterns(this.#rule.where, this.ownMetrics);
   }
 
   get #hasOwnSeries(): boolean {
-    return this.series.some(({ judgement }) => judgement.rule !== this.#rule.fallback);
+    return this.#untracked.size > 0 || this.#tracked.some(({ judgement }) => judgement.rule !== this.#rule.fallback);
   }
 
   /**
@@ -147,17 +181,46 @@ export class WatchedRule {
       if (applied === undefined || missingSinceMs !== null) this.#series.delete(id);
       else judgement.changeRule(applied);
     }
+    for (const [id, { metric }] of this.#untracked) if (!selects(rule, metric)) this.#untracked.delete(id);
+  }
+
+  /**
+   * Takes the rule's part of the budget, or refuses the rule. Only a complete measurement ends a refusal.
+   * @param candidates the readings that the rule may select
+   */
+  admit(candidates: readonly Reading[], { budget, isComplete }: UpdateContext): void {
+    if (this.isRefused && !isComplete) return;
+    const rule = this.#rule;
+    const isTracked = (reading: Reading): boolean => isAlwaysTracked(rule, reading) && selects(rule, reading.metric);
+    // The candidates count even if the rule is then refused, which bounds the time of this check too.
+    this.isRefused =
+      !budget.take(candidates.length) || !budget.track(readingsForRule(rule, candidates).filter(isTracked).length);
+    if (!this.isRefused) return;
+    this.#series.clear();
+    this.#untracked.clear();
+    this.#faultyCount = this.leftOutCount = 0;
+  }
+
+  /** Counts the faulty series that the rule tracks already. Call this method after all rules have been admitted. */
+  keepFaulty(budget: PairBudget): void {
+    budget.keep(this.#faultyCount);
   }
 
   /** Evaluates the rule against a new measurement. `readingsOf` returns the series of a metric, given its name. */
   update(readingsOf: (name: string) => readonly Reading[], context: UpdateContext): void {
     const { fallback } = this.#rule;
     this.#renamed.clear();
+    if (context.isComplete) this.leftOutCount = 0;
     const readings = new Map<string, Reading>();
     this.#judge(this.#rule, (name) => readingsForRule(this.#rule, readingsOf(name)), readings, context);
     if (fallback !== undefined && !this.#hasOwnSeries) this.#judge(fallback, readingsOf, readings, context);
     this.#shareStarts();
-    if (context.isComplete) this.#findGaps(readings, context);
+    if (!context.isComplete) return;
+    this.#trackVanished(readings, context);
+    this.#findGaps(readings, context);
+    const isFaulty = ({ judgement: { rule, metric }, identity }: WatchedSeries): boolean =>
+      !isAlwaysTracked(rule, { metric, identity });
+    this.#faultyCount = this.#tracked.filter(isFaulty).length;
   }
 
   conditions(): Condition[] {
@@ -183,49 +246,101 @@ export class WatchedRule {
     ];
   }
 
-  /** Returns the series to save across a restart. Series with a firing condition come first. */
-  save(): SavedSeries[] {
-    return this.series
-      .filter(({ judgement }) => judgement.condition !== null || judgement.rule.expectsValues === true)
+  /** The number of series that are worth saving across a restart. */
+  get savedCount(): number {
+    return this.#tracked.filter(isWorthSaving).length + (this.#rule.expectsValues === true ? this.#untracked.size : 0);
+  }
+
+  /** Returns at most `limit` series to save across a restart. Series with a firing condition come first. */
+  save(limit: number): SavedSeries[] {
+    const untracked = this.#untracked.values().take(this.#rule.expectsValues === true ? limit : 0);
+    return [...this.#tracked.filter(isWorthSaving), ...untracked.map((reading) => this.#newSeries(reading))]
+      .sort((a, b) => Number(b.judgement.condition !== null) - Number(a.judgement.condition !== null))
+      .slice(0, limit)
       .map(({ judgement, missingSinceMs, sources, identity }) => ({
         metric: judgement.metric,
         missingSinceMs,
         sources,
         identity,
         ...judgement.state,
-      }))
-      .sort((a, b) => Number(b.condition !== null) - Number(a.condition !== null));
+      }));
   }
 
   #judge(
     rule: Rule,
     readingsOf: (name: string) => readonly Reading[],
     seen: Map<string, Reading>,
-    { now, failedSources }: UpdateContext,
+    context: UpdateContext,
   ): void {
     for (const reading of readingsOf(rule.metric)) {
-      const { metric, value, sources, identity } = reading;
-      if (!selects(rule, metric)) continue;
-      const id = metricId(metric);
-      if (seen.has(id) || this.#awaitsOtherSource(id, reading, failedSources)) continue;
+      if (!selects(rule, reading.metric)) continue;
+      const id = metricId(reading.metric);
+      if (seen.has(id) || this.#awaitsOtherSource(id, reading, context.failedSources)) continue;
       seen.set(id, reading);
-      if (!this.#series.has(id) || this.#inheritsCondition(id, reading)) this.#continueRenamed(rule, reading);
-      const known = this.#series.get(id)?.judgement;
-      if (known === undefined && reading.isUnmeasurable === true) continue;
-      const isSame = known !== undefined && isSameKind(known.metric, metric);
-      const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
-      const hasValue = judgement.canEvaluate(value);
-      if (hasValue) judgement.add(value, reading, now);
-      if (hasValue || known === undefined)
-        this.#series.set(id, {
-          judgement,
-          sources,
-          identity,
-          missingSinceMs: null,
-          gap: null,
-          hasValue,
-          isAwaited: !hasValue,
-        });
+      const isKnown = this.#series.has(id) || this.#untracked.has(id);
+      if (!isKnown || this.#inheritsCondition(id, reading)) this.#continueRenamed(rule, reading);
+      if (!isKnown && !this.#series.has(id) && reading.isUnmeasurable === true) continue;
+      if (rule === this.#rule && this.#staysUntracked(id, reading, context)) this.#untracked.set(id, reading);
+      else this.#addReading(rule, id, reading, context.now);
+    }
+  }
+
+  /** Returns true if the series needs no state, or if the budget has no room for its state. Drops a needless state. */
+  #staysUntracked(id: string, reading: Reading, context: UpdateContext): boolean {
+    const tracked = this.#series.get(id);
+    if (needsTracking(this.#rule, reading))
+      return tracked === undefined && !isAlwaysTracked(this.#rule, reading) && !this.#takeRoom(context);
+    return tracked === undefined || (tracked.judgement.isBlank(context.now.monotonicMs) && this.#series.delete(id));
+  }
+
+  /** Returns true if one more faulty series may be tracked. Each rule may track as many as a node can publish. */
+  #takeRoom({ budget, isComplete }: UpdateContext): boolean {
+    const hasRoom = budget.track(1) || this.#faultyCount < maxConditions;
+    if (hasRoom) this.#faultyCount += 1;
+    else if (isComplete) this.leftOutCount += 1;
+    return hasRoom;
+  }
+
+  #addReading(rule: Rule, id: string, reading: Reading, now: Now): void {
+    const { metric, value, sources, identity } = reading;
+    this.#track(id);
+    const known = this.#series.get(id)?.judgement;
+    const isSame = known !== undefined && isSameKind(known.metric, metric);
+    const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
+    const hasValue = judgement.canEvaluate(value);
+    if (hasValue) judgement.add(value, reading, now);
+    if (hasValue || known === undefined)
+      this.#series.set(id, {
+        judgement,
+        sources,
+        identity,
+        missingSinceMs: null,
+        gap: null,
+        hasValue,
+        isAwaited: !hasValue,
+      });
+  }
+
+  /** Gives an untracked series a state. */
+  #track(id: string): void {
+    const reading = this.#untracked.get(id);
+    if (reading === undefined) return;
+    this.#untracked.delete(id);
+    this.#series.set(id, this.#newSeries(reading));
+  }
+
+  #newSeries({ metric, value, sources, identity }: Reading): WatchedSeries {
+    const judgement = new Judgement(this.name, this.#rule, metric);
+    const hasValue = judgement.canEvaluate(value);
+    return { judgement, sources, identity, missingSinceMs: null, gap: null, hasValue, isAwaited: false };
+  }
+
+  /** Tracks the untracked series that a complete measurement lacks, so that they can be reported as missing. */
+  #trackVanished(readings: ReadonlyMap<string, Reading>, context: UpdateContext): void {
+    for (const id of this.#untracked.keys()) {
+      if (readings.has(id)) continue;
+      if (this.#rule.expectsValues === true && this.#takeRoom(context)) this.#track(id);
+      else this.#untracked.delete(id);
     }
   }
 
@@ -243,7 +358,7 @@ export class WatchedRule {
   #inheritsCondition(id: string, { replica, identity }: Reading): boolean {
     const present = this.#series.get(id);
     if (!replica || present?.identity === identity || present?.judgement.condition !== null) return false;
-    return this.series.some((other) => other.identity === identity && other.judgement.condition !== null);
+    return this.#tracked.some((other) => other.identity === identity && other.judgement.condition !== null);
   }
 
   /** If a known series reappears under a new name, moves its state and its condition to the new name. */
@@ -324,8 +439,13 @@ export interface UpdateContext {
   readonly now: Now;
   /** True if this measurement covers all metrics of the machine, so that an absent series is really missing. */
   readonly isComplete: boolean;
+  readonly budget: PairBudget;
   /** The metric sources, such as exporters, that cannot be read at present, named as in `Reading.sources`. */
   readonly failedSources: ReadonlySet<string>;
+}
+
+function isWorthSaving({ judgement }: WatchedSeries): boolean {
+  return judgement.condition !== null || judgement.rule.expectsValues === true;
 }
 
 /** A restored series lacks its written labels, so the first reading replaces its definition. */

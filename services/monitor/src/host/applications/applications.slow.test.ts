@@ -365,7 +365,7 @@ it.each([{ where: { token: ['BTC'] } }, { except: { token: ['ETH'] } }])(
       const restarted = new ConditionMonitor(rules, { saved: JSON.parse(JSON.stringify(earlier.save())) });
       expect(restarted.update([], true, time.now())?.ended).toEqual([]);
       expect(restarted.update(readings, true, time.now())?.begun ?? []).toEqual([]);
-      expect(restarted.rules[0]?.series).toMatchObject([{ hasValue: true }]);
+      expect(restarted.rules[0]?.listSeries(1)).toMatchObject([{ hasValue: true }]);
     }
   },
 );
