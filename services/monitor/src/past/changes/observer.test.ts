@@ -130,6 +130,20 @@ describe('packages', () => {
     expect(texts()).toEqual(['openssl was upgraded', 'htop was installed', 'nano was removed']);
   });
 
+  it.each([
+    ['a pod leaves out the packages of its image', '', ['nano was upgraded']],
+    ['a pod with the files of its host lists earlier runs', '/host', ['openssl was upgraded', 'nano was upgraded']],
+  ])('%s', (_, root, expected) => {
+    machine.upgrade('openssl');
+    elapsedMs += 10 * minuteMs;
+    const host = { ...reader.host, system: { ...reader.host.system, container: 'pod' as const } };
+    observer = new MachineObserver({ machine: { ...reader, host, root }, facts: () => facts }, emptyObserverState);
+    pass(10 * minuteMs);
+    machine.upgrade('nano');
+    observe();
+    expect(texts()).toEqual(expected);
+  });
+
   it('a log that only administrators can read still shows that packages were changed', () => {
     machine.upgrade('openssl');
     vi.spyOn(reader, 'read').mockReturnValueOnce('');

@@ -49,6 +49,8 @@ export class MachineObserver {
   #facts: MachineFacts | null;
   #workloads: readonly PresentThing[] = [];
   #previous: (Now & { readonly bootMs: number }) | null = null;
+  /** The Unix time of the first observation of this process. */
+  #startedAtMs: number | undefined;
 
   constructor(sources: MachineSources, state: ObserverState) {
     this.journal = new MachineJournal(state.changes, state.occurrences, state.ledger);
@@ -71,6 +73,7 @@ export class MachineObserver {
   observe(now: Now, lists?: Lists): void {
     const uptimeMs = this.#sources.machine.uptimeMs();
     const bootMs = now.wallMs - uptimeMs;
+    this.#startedAtMs ??= now.wallMs;
     const changes = this.#checkClock(now, bootMs);
     const facts = this.#sources.facts();
     if (this.#facts !== null) changes.push(...changesOfFacts(this.#facts, facts, bootMs, now.wallMs));
@@ -81,15 +84,20 @@ export class MachineObserver {
       this.#sources.machine.reads.noteLimit(`changes of further ${name}`, tracker.isFull, maxThings);
     }
     // The packages of a machine that several nodes share belong to none of them.
-    if (this.#sources.machine.host.system.ownAddress === undefined) changes.push(...this.#packageChanges(lists));
+    if (this.#sources.machine.host.system.ownAddress === undefined)
+      changes.push(...this.#packageChanges(lists, this.#startedAtMs));
     for (const change of changes) this.journal.add(change);
   }
 
-  #packageChanges(lists: Lists | undefined): JournalEntry[] {
+  #packageChanges(lists: Lists | undefined, startedAtMs: number): JournalEntry[] {
     this.#workloads = lists?.workloads ?? this.#workloads;
     const isRunning = (packageName: string): boolean =>
       this.#workloads.some(({ subject }) => subject.split(/[-.@]/)[0] === packageName.split('-')[0]);
-    return this.#sources.machine.reads.attempt('changes of packages', () => this.#packages.read(isRunning)) ?? [];
+    const { reads, root, host } = this.#sources.machine;
+    const changes = reads.attempt('changes of packages', () => this.#packages.read(isRunning)) ?? [];
+    // A container without the host's files reads the package log of its image. Building the image changed no machine.
+    const readsImage = host.system.container !== null && root === '';
+    return readsImage ? changes.filter(({ atMs }) => atMs >= startedAtMs) : changes;
   }
 
   /**
