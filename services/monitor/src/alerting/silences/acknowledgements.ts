@@ -3,6 +3,7 @@
  * The node that signed the entry renews it while the incident lasts, and cancels it afterwards.
  */
 import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { printable, ProblemError } from '@starling/contract';
 import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import {
@@ -101,9 +102,9 @@ export class Acknowledgements {
     if (Buffer.byteLength(given ?? '') > maxSilenceTextBytes)
       throw new ProblemError('malformed-request', `The comment is longer than ${maxSilenceTextBytes} bytes.`);
     const incidents = this.#incidentsNamed(name);
-    const comments = this.#presentComments();
+    const inForce = this.#inForce();
     for (const { cause } of replaces === undefined ? [] : incidents) {
-      const present = printable(comments.get(cause.key) ?? '');
+      const present = printable(inForce.get(cause.key)?.comment ?? '');
       if (present !== replaces && present !== given)
         throw monitorProblem(
           'edit-conflict',
@@ -112,7 +113,8 @@ export class Acknowledgements {
     }
     const atMs = this.#networkTimeMs;
     for (const { cause, severity } of incidents) {
-      const comment = given ?? comments.get(cause.key) ?? '';
+      const present = inForce.get(cause.key);
+      const comment = given ?? present?.comment ?? '';
       const value = {
         isCritical: severity === 'critical',
         atMs,
@@ -121,6 +123,7 @@ export class Acknowledgements {
         client,
         person,
       };
+      if (present !== undefined && isRepetition(value, present)) continue;
       this.#put({ key: entryKeyOf(cause), expiresAtMs: atMs + lifetimeMs, value: encodeAcknowledgement(value) });
       log.info({ finding: cause.key, comment, client: client?.name, person }, 'Incident acknowledged');
     }
@@ -163,11 +166,11 @@ export class Acknowledgements {
     }
   }
 
-  /** Returns the comments of the acknowledgements in force, by the key of the cause. */
-  #presentComments(): Map<string, string> {
-    const byKey = new Map(this.#current().map(({ entry, value }) => [entry.key, value.comment]));
+  /** Returns the acknowledgements in force, by the key of the cause. */
+  #inForce(): Map<string, Acknowledgement | undefined> {
+    const byKey = new Map(this.#current().map(({ entry, value }) => [entry.key, value]));
     const causes = this.attach(this.#context.findings()).filter(({ acknowledged }) => acknowledged !== undefined);
-    return new Map(causes.map((cause) => [cause.key, byKey.get(entryKeyOf(cause)) ?? '']));
+    return new Map(causes.map((cause) => [cause.key, byKey.get(entryKeyOf(cause))]));
   }
 
   /** The Unix time by the clocks of most nodes. */
@@ -215,6 +218,12 @@ export class Acknowledgements {
     this.#seenAtMs = seenAtMs;
     return current;
   }
+}
+
+/** Returns true if the same person gives the same comment again. A new entry would add a line to the report, and a message. */
+function isRepetition(next: Acknowledgement, present: Acknowledgement): boolean {
+  const senderOf = ({ person, client }: Acknowledgement): unknown => person ?? client?.name;
+  return next.comment === present.comment && isDeepStrictEqual(senderOf(next), senderOf(present));
 }
 
 /** A check that has no result while its probers restart is shown as a warning, but has not improved. */

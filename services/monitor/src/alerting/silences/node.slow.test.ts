@@ -85,7 +85,8 @@ async function start(files = new Map<string, string>(), signer = createSigner())
     announced: () => feature.findings?.(finderViewOf({ asOf, nodes: statuses() })),
     add: async (query: Query, client?: ApiClient) =>
       handlers.addSilence({ params: {}, client, query: { for: '2h', ...query } }),
-    acknowledge: async (name: string) => handlers.acknowledge({ params: {}, query: { name, comment: 'mine' } }),
+    acknowledge: async (name: string, comment = 'mine', person = 'Kim') =>
+      handlers.acknowledge({ params: {}, query: { name, comment }, person: { source: 'browser', name: person } }),
     cancel: async (id = '') => handlers.cancelSilence({ params: { id }, query: {} }),
     muted: () => reviewed().flatMap(({ key, silence }) => (silence === undefined ? [] : key)),
     receive: (from: string, entries: readonly ReplicatedEntry[]) => {
@@ -193,6 +194,24 @@ it('an acknowledgement marks its incident, but neither a worse nor a later one',
     undefined,
   ]);
   expect(node.muted()).toEqual([]);
+});
+
+it.each([
+  ['an unchanged acknowledgement through another node changes nothing', 'mine', 'Kim', false],
+  ['another comment replaces an acknowledgement', 'restarting it', 'Kim', true],
+  ['another person replaces an acknowledgement', 'mine', 'Lee', true],
+])('%s', async (_, comment, person, isReplaced) => {
+  const first = await start();
+  const second = await start();
+  const warning = findingOf('web', 'queue', { severity: 'warning' });
+  findings.push(warning);
+  onTestFinished(() => void findings.pop());
+  const before = await first.acknowledge(warning.key);
+  second.receive(first.id, first.published());
+  second.now.wallMs += 1_000;
+  const after = await second.acknowledge(warning.key, comment, person);
+  expect(after.causes[0]?.acknowledged).toMatchObject({ comment, person: { name: person } });
+  expect(after.causes[0]?.acknowledged?.time !== before.causes[0]?.acknowledged?.time).toBe(isReplaced);
 });
 
 it('a silence of a check covers its findings, is not announced, and rejects a mistyped name', async () => {
