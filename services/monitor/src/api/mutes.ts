@@ -26,6 +26,11 @@ export function muteNameOf({ silence }: Pick<Finding, 'silence'>): string | null
   return silence?.id.startsWith(muteIdPrefix) === true ? silence.id.slice(muteIdPrefix.length) : null;
 }
 
+/** Returns false for the warnings about the policy itself, which a policy must not be able to hide. */
+export function canBeMuted({ cause }: Pick<Finding, 'cause'>): boolean {
+  return cause !== 'mute-added' && cause !== 'policy-lapsed';
+}
+
 /** Returns `silenced until 14:00`, or `muted for good`. */
 export function describeSilence(silence: NonNullable<Finding['silence']>, formatTime: (iso: string) => string): string {
   return muteNameOf({ silence }) === null ? `silenced until ${formatTime(silence.until)}` : 'muted for good';

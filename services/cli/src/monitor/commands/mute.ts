@@ -1,6 +1,7 @@
 /** `starling mute`: stops the messages about a finding for good, by an entry in the policy. It also lists and removes mutes. */
 import { type NodeSummary, paths, printable, schemas, type Session } from '@starling/contract';
 import {
+  canBeMuted,
   describeMute,
   instructionsFor,
   isAboutPolicyItem,
@@ -119,7 +120,10 @@ async function muteOfIncident(
 ): Promise<Omit<Mute, 'name'>> {
   const { incident, whole } = await api.ask('getIncident', {}, id);
   const victims = (whole?.affected ?? []).map(({ finding }) => finding);
-  return proposeMute((whole?.cause ?? incident).finding, victims, nodes, scope);
+  const cause = (whole?.cause ?? incident).finding;
+  if (!canBeMuted(cause))
+    throw new CommandError(`No mute covers ${cause.cause}, because that warning is about the policy itself.`);
+  return proposeMute(cause, victims, nodes, scope);
 }
 
 /** A misspelt name would show only when somebody is paged again. @throws CommandError */

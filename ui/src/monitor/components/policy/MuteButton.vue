@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The button that stops the messages about an incident for good. */
 import { defineAsyncComponent, ref } from 'vue';
-import { type Finding, muteNameOf } from '@starling/monitor/api';
+import { canBeMuted, type Finding, muteNameOf } from '@starling/monitor/api';
 
 const MuteDialog = defineAsyncComponent(() => import('./MuteDialog.vue'));
 
@@ -10,7 +10,13 @@ const isOpen = ref(false);
 </script>
 
 <template>
-  <button v-if="muteNameOf(cause) === null" type="button" class="button" aria-haspopup="dialog" @click="isOpen = true">
+  <button
+    v-if="canBeMuted(cause) && muteNameOf(cause) === null"
+    type="button"
+    class="button"
+    aria-haspopup="dialog"
+    @click="isOpen = true"
+  >
     Mute…
   </button>
   <MuteDialog v-if="isOpen" :cause="cause" :victims="victims" @close="isOpen = false" />
