@@ -103,7 +103,7 @@ it('the shop learns its graph, which leads from the site to a firewall and to a 
   `);
   expect(await statusOf(fleet, 'checkout')).toMatchInlineSnapshot(`
     "checkout: no finding
-      lb-1, check  36 ms
+      lb-1 (health check)  36 ms
 
     Needed by: nothing that Starling knows of.
 

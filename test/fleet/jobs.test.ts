@@ -28,5 +28,5 @@ it('a job that a power cut has killed is one message, although it becomes overdu
   await fleet.run('3m');
   expect(textsAboutJob()).toEqual([expect.stringMatching(/^Resolved: .*did not finish/)]);
   const { services } = await fleet.api('listServices', { query: { name: 'backup' } });
-  expect(services).toMatchObject([{ name: 'backup', place: 'host-3, job', strip: expect.stringMatching(/[23]/) }]);
+  expect(services).toMatchObject([{ name: 'backup', place: 'host-3 (job)', strip: expect.stringMatching(/[23]/) }]);
 });

@@ -82,9 +82,9 @@ function probeDraft(
 
 /** Names the kind of the check too, because a check and its service may have the same name. */
 function placeOfCheck({ cause, entrance }: CheckInfo, hosts: readonly string[]): string {
-  const kind = cause !== undefined ? 'cluster' : entrance === undefined ? 'check' : 'site';
+  const kind = cause !== undefined ? 'cluster' : entrance === undefined ? 'health check' : 'site';
   const host = hosts.length > 1 ? `${hosts.length} machines` : (hosts[0] ?? '');
-  return host === '' ? kind : `${host}, ${kind}`;
+  return host === '' ? kind : `${host} (${kind})`;
 }
 
 /** While nobody looks, a node publishes its counts only every ten minutes. Such counts do not say what happens now. */
@@ -153,7 +153,7 @@ export function workloadDraft(workload: ListedWorkload, strip: string): Draft {
 }
 
 export function jobDraft({ node, name, succeededAtMs }: Job, machine: string, strip: string): Draft {
-  const row = { id: subjectId('job', node, name), name: printable(name), place: `${machine}, job`, strip };
+  const row = { id: subjectId('job', node, name), name: printable(name), place: `${machine} (job)`, strip };
   if (succeededAtMs === null) return { ...row, tone: 'info', state: 'no success yet', works: null };
   return {
     ...row,
