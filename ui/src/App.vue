@@ -83,10 +83,11 @@ useTitle(
   }),
 );
 
-// The page of a machine takes the focus. A keyboard user continues in the list afterwards.
+// The page of a machine takes the focus. A keyboard user continues in the list afterwards, unless the
+// user has left that page by typing into the search.
 watch(
   () => page.node,
-  (node) => node === null && isUsingKeys && overview.value?.focusList?.(),
+  (node) => node === null && isUsingKeys && !isTyping(document.activeElement) && overview.value?.focusList?.(),
   { flush: 'post' },
 );
 

@@ -143,6 +143,11 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
     await Promise.all([reloaded, kim.getByText('It is unknown whether the change was made.').waitFor()]);
     await button(kim, 'Add the rule').click();
     await kim.getByText('The rule backlog is added.').waitFor();
+    await Promise.all([kim.waitForRequest(/points=1500/), button(kim, '6 h').click()]);
+    expect(await kim.getByTestId('alert-outcome').innerText()).toContain('The rule backlog is added.');
+    await button(kim, 'Close').click();
+    await button(kim, 'Alert me…').click();
+    await kim.getByText('The rule backlog already watches this metric: above 100').waitFor();
     await button(lee, 'Add the rule').click();
     await lee.getByText(/just added the rule backlog: above 100.*add yours as backlog-2/).waitFor();
     await button(lee, 'Add the rule').click();
@@ -236,7 +241,7 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
     expect((await policy())?.mutes).toEqual([]);
   });
 
-  it('keep the whole draft of a note after a failure and Esc, and get one note', async () => {
+  it('keep the whole draft of a note after a failure, Esc and a reload, and get one note', async () => {
     await cardOf(lee).getByRole('link', { name: 'Report' }).click();
     await button(lee, 'Add a note').click();
     const note = lee.getByRole('textbox', { name: 'Note' });
@@ -251,6 +256,7 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
     await lee.getByText('It is unknown whether the change was made.').waitFor();
     await lee.keyboard.press('Escape');
     await note.waitFor({ state: 'detached' });
+    await lee.reload();
     await button(lee, 'Add a note').click();
     expect(await note.inputValue()).toBe('Rolled back');
     await button(lee, 'Save note').click();

@@ -51,6 +51,22 @@ describe.skipIf(browserSkipReason !== '')(`The search${browserSkipReason}`, () =
     await expect.poll(() => serviceOf(page.url()), { timeout: 30_000 }).toBe(serviceOf(second ?? ''));
   });
 
+  it('keeps the focus and every letter when it begins on the page of a machine', async () => {
+    const page = await open('?node=db-1');
+    await page.locator('h1:focus').waitFor();
+    await page.keyboard.press('/');
+    await page.keyboard.type('web-1');
+    expect(await page.locator('input:focus').inputValue()).toBe('web-1');
+  });
+
+  it('says which parts could not be searched', async () => {
+    const page = await open();
+    await page.route(/\/v1\/(?:series|whole-incidents)\b/, (route) => route.fulfill({ body: '<html>' }));
+    await page.getByRole('searchbox').fill('queue');
+    await page.getByText('The metrics could not be searched.').waitFor();
+    await page.getByText('The incidents could not be searched.').waitFor();
+  });
+
   it('a report that was opened from the past has a button that returns to the present', async () => {
     const page = await open(`?incident=${await incidentId()}&at=${new Date(Date.now() - 60_000).toISOString()}`);
     await page.getByRole('banner').getByRole('button', { name: 'Live' }).click();

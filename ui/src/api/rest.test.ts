@@ -41,7 +41,7 @@ it('names the proxy if the answer is not JSON', async () => {
   await expect(fetchTrust()).rejects.toThrow('Check the proxy in front of it.');
 });
 
-it('repeats the idempotency key of an action until the outcome is known', async () => {
+it('repeats the idempotency key of an action until the outcome is known, also through another node', async () => {
   const keys: (string | null)[] = [];
   const notSaved = new Response('{"type":"urn:starling:problem:not-saved","detail":"Not saved."}', { status: 507 });
   const answers = [null, notSaved, new Response('{}'), new Response('{}')];
@@ -51,7 +51,7 @@ it('repeats the idempotency key of an action until the outcome is known', async 
     return answer ? Promise.resolve(answer) : Promise.reject(new TypeError('Failed to fetch'));
   });
   await expect(forgetNode('a', null)).rejects.toThrow('It is unknown whether the change was made.');
-  await expect(forgetNode('a', null)).rejects.toMatchObject({ message: 'Not saved.', isUnconfirmed: true });
+  await expect(forgetNode('a', 'node-2')).rejects.toMatchObject({ message: 'Not saved.', isUnconfirmed: true });
   await forgetNode('a', null);
   await forgetNode('a', null);
   expect(keys.map((key) => key === keys[0])).toEqual([true, true, true, false]);

@@ -33,6 +33,7 @@ const timeoutMs = 8_000;
 /** A test message waits for the answers of its receivers. */
 const actionTimeoutMs = 30_000;
 export const noAnswerText = 'The gateway does not answer.';
+export const signInText = 'Sign in, then try again.';
 /** Emits `required` when the gateway asks for its token, and `answered` with the outcome when the sign-in closes. */
 export const tokenRequests = new EventTarget();
 /** The name under which this browser acts. */
@@ -85,10 +86,25 @@ export function urlOf(path: string, from: string | null, fields: Readonly<Record
   return query === '' ? `.${path}` : `.${path}?${query}`;
 }
 
-/** The last action, while it runs or is unconfirmed. A second click on its button repeats the action's idempotency key. */
-let openAction: { readonly url: string; readonly key: string } | null = null;
+/**
+ * The last action, while it runs or is unconfirmed. A second click on its button repeats the action's idempotency key,
+ * also through another node.
+ */
+let openAction: { readonly name: string; readonly key: string } | null = null;
 
-/** @throws GatewayApiError */
+/** Returns a value for the header `Idempotency-Key`. `randomUUID` is missing on a page without HTTPS. */
+export function newIdempotencyKey(): string {
+  return `"${crypto.getRandomValues(new Uint32Array(4)).join('-')}"`;
+}
+
+function withoutTarget(url: string): string {
+  const [path, query] = url.split('?');
+  const fields = new URLSearchParams(query);
+  fields.delete('target');
+  return `${path}?${fields}`;
+}
+
+/** An action gets an idempotency key, unless `headers` has one. @throws GatewayApiError */
 export async function request<T>(
   url: string,
   method = 'GET',
@@ -99,12 +115,12 @@ export async function request<T>(
       Promise.reject(Object.assign(error, { url })),
     );
   if (method !== 'POST' || url === urlOf(paths.session, null)) return exchange(url, method, headers);
-  // `randomUUID` is missing on a page without HTTPS.
-  if (openAction?.url !== url) openAction = { url, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
+  const name = withoutTarget(url);
+  if (openAction?.name !== name) openAction = { name, key: newIdempotencyKey() };
   const action = openAction;
   let isUnconfirmed = false;
   try {
-    return await exchange(url, method, { ...headers, [idempotencyKeyHeader]: `"${action.key}"` });
+    return await exchange(url, method, { [idempotencyKeyHeader]: action.key, ...headers });
   } catch (error) {
     if (!(error instanceof GatewayApiError)) throw error;
     const isFromProxy = error.problemType === undefined && (error.status === 502 || error.status === 504);
@@ -156,7 +172,7 @@ async function exchange<T>(url: string, method: string, headers: Readonly<Record
     tokenRequests.dispatchEvent(new Event('required'));
     // An action is finished after the sign-in.
     if (method === 'POST' && (await signInOutcome())) return exchange(url, method, headers);
-    throw new GatewayApiError('Sign in, then try again.');
+    throw new GatewayApiError(signInText);
   }
   // The gateway never redirects.
   if (response.type === 'opaqueredirect' || (response.status === 401 && !needsToken))

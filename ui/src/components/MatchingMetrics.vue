@@ -31,7 +31,10 @@ const metrics = computed(() =>
 </script>
 
 <template>
-  <section v-if="metrics.length > 0" class="panel padded" data-testid="matching-metrics">
+  <p v-if="metrics.length === 0 && list.error.value !== null" class="panel padded failed" role="alert">
+    The metrics could not be searched. {{ list.error.value }}
+  </p>
+  <section v-else-if="metrics.length > 0" class="panel padded" data-testid="matching-metrics">
     <h2>Matching metrics</h2>
     <ul class="entries">
       <li v-for="{ name, title, address, labels, machines } in metrics.slice(0, maxMetrics)" :key="name">

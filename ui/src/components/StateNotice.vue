@@ -48,7 +48,7 @@ const others = computed(() => {
 const detail = computed(() => {
   const { state, detail: text } = status.value;
   if (text === null || state !== 'unreachable' || others.value.length > 0) return text;
-  return `${text} Any other machine can answer: run "starling status" there, or add it to STARLING_GATEWAY_TARGETS.`;
+  return `${text} Any other ${network.memberNoun.value} can answer: run "starling status" there, or add it to STARLING_GATEWAY_TARGETS.`;
 });
 
 watchEffect(() => {
@@ -62,7 +62,8 @@ const titles = {
   stale: 'No updates',
   'cut-off': 'Cut off',
   reconnecting: 'Reconnecting',
-  unreachable: 'Machine unreachable',
+  unreachable: 'Unreachable',
+  'signed-out': 'Signed out',
 };
 </script>
 

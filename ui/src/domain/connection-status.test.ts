@@ -49,6 +49,15 @@ describe('connectionStatus', () => {
     expect(connectionStatus({ ...facts, nowMs: 22_000, sampleIntervalSeconds: 20 }).state).toBe('stale');
   });
 
+  it('asks a signed-out visitor to sign in, and does not speak of reconnecting', () => {
+    const refused = { ...facts, lastUpdateMs: null, stream: 'refused', gatewayError: 'No.' } as const;
+    expect(connectionStatus({ ...refused, isSignedOut: true })).toEqual({
+      state: 'signed-out',
+      detail: 'Sign in to see the network.',
+    });
+    expect(connectionStatus(refused)).toEqual({ state: 'reconnecting', detail: 'No.' });
+  });
+
   it('distinguishes connecting, reconnecting and unreachable', () => {
     expect(connectionStatus({ ...facts, lastUpdateMs: null, stream: 'connecting' }).state).toBe('connecting');
     expect(connectionStatus({ ...facts, stream: 'reconnecting' })).toEqual({ state: 'reconnecting', detail: null });

@@ -12,6 +12,8 @@ export interface ConnectionFacts {
   readonly stream: StreamState;
   /** Why the last request to the gateway failed; null if the gateway answered it. */
   readonly gatewayError: string | null;
+  /** True if the gateway has refused the last request because nobody is signed in. */
+  readonly isSignedOut?: boolean;
   /** Whether the gateway has answered a request since the open stream fell silent. */
   readonly hasGatewayAnswered: boolean;
   readonly upstream: UpstreamStatus | null;
@@ -30,7 +32,7 @@ export interface ConnectionFacts {
 }
 
 export interface ConnectionStatus {
-  readonly state: 'connecting' | 'live' | 'stale' | 'cut-off' | 'reconnecting' | 'unreachable';
+  readonly state: 'connecting' | 'live' | 'stale' | 'cut-off' | 'reconnecting' | 'unreachable' | 'signed-out';
   /** The problem and the next step; null while there is no problem. */
   readonly detail: string | null;
   /** True if the view of another node would not help. */
@@ -60,8 +62,9 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
     state,
     detail: ageSeconds === null ? text : `${text} The data shown is ${formatSpan(ageSeconds)} old.`,
   });
+  if (stream !== 'open' && facts.isSignedOut === true) return problem('signed-out', 'Sign in to see the network.');
   if (stream !== 'open' && !facts.isTarget)
-    return problem('unreachable', `The gateway has no target named ${from}. Choose another machine.`);
+    return problem('unreachable', `The gateway has no target named ${from}. Choose another view.`);
   if (stream === 'protocol-error')
     return problem(
       'reconnecting',
@@ -75,7 +78,9 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   if (stream === 'reconnecting' || stream === 'refused') {
     const reason =
       facts.gatewayError ?? (stream === 'refused' ? refusedText : 'The connection to the gateway was lost.');
-    return isStale ? problem('reconnecting', `${reason} Reconnecting.`) : { state: 'reconnecting', detail: null };
+    // Without data, the page has the title "Reconnecting".
+    const text = ageSeconds === null ? reason : `${reason} Reconnecting.`;
+    return isStale ? problem('reconnecting', text) : { state: 'reconnecting', detail: null };
   }
   if (upstream?.state === 'unreachable')
     return problem('unreachable', `${from} has not answered since ${formatSince(Date.parse(upstream.since), nowMs)}.`);
@@ -86,6 +91,6 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   const isExpired = facts.isCertificateExpired === true;
   return {
     state: 'cut-off',
-    detail: `${from} has been ${isExpired ? 'alone' : 'cut off'} since ${since}${isExpired ? ', because a certificate has expired' : ''}: it has no connection to any other machine, so it shows their last known state.`,
+    detail: `${from} has been ${isExpired ? 'alone' : 'cut off'} since ${since}${isExpired ? ', because a certificate has expired' : ''}: it has no connection to the others, so it shows their last known state.`,
   };
 }

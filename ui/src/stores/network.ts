@@ -17,7 +17,7 @@ import {
 } from 'vue';
 import { type Disagreement, nounOfMembers, type StreamMessage } from '@starling/contract';
 import type { Fallback, GatewayStatus, UpstreamStatus } from '@starling/contract';
-import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.ts';
+import { fetchGateway, fetchNodesAt, noAnswerText, signInText } from '../api/rest.ts';
 import { createMessageReader } from '../api/stream-message.ts';
 import { openStream, type Stream } from '../api/stream.ts';
 import { connectionStatus, type ConnectionStatus, type StreamState } from '../domain/connection-status.ts';
@@ -245,7 +245,7 @@ function useShownView({ newest, past, isConnected }: Pick<Network, 'newest' | 'p
   return { view, isLoading, pastError };
 }
 
-export const telemetryOnlyText = 'The shown node runs with telemetry only. Choose another node in the top bar.';
+export const telemetryOnlyText = 'This view has telemetry only. Choose another view in the top bar.';
 
 /** Connects to the gateway and makes the network available to `useNetwork` in all components below. */
 export function provideNetwork(): Network {
@@ -265,7 +265,7 @@ export function provideNetwork(): Network {
   const target = computed(() => page.from ?? gateway.value?.designated ?? '');
   const fromName = computed(() =>
     newest.value === null
-      ? fallback.value?.shown || target.value || 'the first machine'
+      ? fallback.value?.shown || target.value || 'the network'
       : nameOf(newest.value, newest.value.asOf.node),
   );
   const memberNoun = computed(() => nounOfMembers(Array.from(view.value?.nodes.values() ?? [], ({ node }) => node)));
@@ -278,6 +278,7 @@ export function provideNetwork(): Network {
     connectionStatus({
       stream: streamState.value,
       gatewayError: streamState.value === 'open' ? silence.value.error : gatewayError.value,
+      isSignedOut: gatewayError.value === signInText,
       hasGatewayAnswered: silence.value.hasAnswered,
       upstream: upstream.value,
       from: fromName.value,

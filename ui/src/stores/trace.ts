@@ -48,10 +48,14 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
       response: await fetchTrace(origin(), page.from),
     }),
   });
-  /** A trace is shown only while it may still be true: all its members are there, and no newer trace is withheld. */
+  /**
+   * A trace is shown only while it may still be true: it has the chosen signer, all its members are there, and no newer
+   * trace is withheld.
+   */
   const trace = computed(() => {
     const latest = received.value?.trace;
     if (latest === undefined || error.value !== null || network.outdatedFor.value !== null) return null;
+    if ((origin() ?? latest.origin) !== latest.origin) return null;
     const isThere = (id: string): boolean => !isDown(network.newest.value?.nodes.get(id)?.node.state ?? 'left');
     return isThere(latest.origin) && latest.arrivals.every(({ node }) => isThere(node)) ? latest : null;
   });

@@ -7,6 +7,7 @@ import { nameOf } from '../../domain/network-view.ts';
 import { delayText, maxReporters } from '../../domain/spread.ts';
 import { useMesh } from '../../stores/mesh.ts';
 import { useNetwork } from '../../stores/network.ts';
+import { usePage } from '../../stores/page.ts';
 import { steadyComputed } from '../../stores/steady.ts';
 import { useTrace } from '../../stores/trace.ts';
 import MetricLegend from '../MetricLegend.vue';
@@ -18,6 +19,7 @@ import ReachCurve from './ReachCurve.vue';
 const MachineProof = defineAsyncComponent(() => import('./MachineProof.vue'));
 
 const network = useNetwork();
+const page = usePage();
 const { memberNoun: noun, memberTitle } = network;
 const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) > 1);
 const answers = computed(() => (mesh.value && network.view.value ? answersOf(mesh.value, network.view.value) : []));
@@ -88,7 +90,7 @@ const rows = computed(() => [
           <h2 id="arrivals-title">Arrivals</h2>
           <label class="panel-actions secondary">
             Signed by
-            <select v-model="origin" class="field">
+            <select v-model="origin" class="field" @change="page.isPaused = false">
               <option value="">each {{ noun }} in turn</option>
               <option v-for="{ id, name } in signers" :key="id" :value="id">{{ name }}</option>
             </select>

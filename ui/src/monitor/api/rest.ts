@@ -1,4 +1,5 @@
 /** Requests to the monitor's routes. */
+import { idempotencyKeyHeader } from '@starling/contract';
 import {
   type AcknowledgeResponse,
   type ChangesResponse,
@@ -69,7 +70,13 @@ export const fetchIncident = (id: string, from: string | null) =>
   request<IncidentResponse>(urlOf(`/v1/incidents/${encodeURIComponent(id)}`, from));
 export const fetchIncidentReport = (id: string, from: string | null): Promise<IncidentReportResponse> =>
   request(urlOf(`/v1/incidents/${encodeURIComponent(id)}/report`, from));
-export const addIncidentNote = (id: string, text: string, from: string | null): Promise<unknown> =>
-  request(urlOf(`/v1/incidents/${encodeURIComponent(id)}/notes`, from, { text }), 'POST');
+export const addIncidentNote = (
+  id: string,
+  { text, key }: { readonly text: string; readonly key: string },
+  from: string | null,
+): Promise<unknown> =>
+  request(urlOf(`/v1/incidents/${encodeURIComponent(id)}/notes`, from, { text }), 'POST', {
+    [idempotencyKeyHeader]: key,
+  });
 export const withdrawIncidentNote = (id: string, note: string, from: string | null): Promise<unknown> =>
   request(urlOf(`/v1/incidents/${encodeURIComponent(id)}/notes/withdraw`, from, { note }), 'POST');

@@ -13,7 +13,7 @@ const firstIncidents = 5;
 const moreIncidents = 50;
 const page = usePage();
 const incidentLimit = ref(firstIncidents);
-const { answer } = useIncidentList();
+const { answer, error } = useIncidentList();
 
 const incidents = computed(() =>
   (answer.value?.incidents ?? []).filter((incident) => hasWords(wordsOfIncident(incident), page.search)),
@@ -29,5 +29,8 @@ const incidents = computed(() =>
       <button type="button" class="link" @click="incidentLimit += moreIncidents">Show more</button>
     </p>
   </section>
+  <p v-else-if="error !== null" class="panel padded failed" role="alert">
+    The incidents could not be searched. {{ error }}
+  </p>
   <MatchingMetrics />
 </template>

@@ -2,6 +2,7 @@
 /** Asks for a name and a text, and then adds the note to the report of an incident. */
 import { maxNoteBytes } from '@starling/monitor/api';
 import { useSessionStorage } from '@vueuse/core';
+import { newIdempotencyKey } from '../../../api/rest.ts';
 import { addIncidentNote } from '../../api/rest.ts';
 import { usePage } from '../../../stores/page.ts';
 import LimitedText from '../LimitedText.vue';
@@ -10,12 +11,17 @@ import PersonDialog from '../PersonDialog.vue';
 const props = defineProps<{ incident: string }>();
 const emit = defineEmits<{ added: [] }>();
 const page = usePage();
+const storageOptions = { writeDefaults: false, flush: 'sync' } as const;
 /** The draft outlasts the dialog, and the reload at the end of a session. */
-const text = useSessionStorage(`starling.note:${props.incident}`, '', { writeDefaults: false, flush: 'sync' });
+const text = useSessionStorage(`starling.note:${props.incident}`, '', storageOptions);
+/** The text that was sent last, and its idempotency key. A note whose reply was lost is stored once, however often it is sent. */
+const sent = useSessionStorage(`starling.sent-note:${props.incident}`, { text: '', key: '' }, storageOptions);
 
 async function send(): Promise<void> {
-  await addIncidentNote(props.incident, text.value, page.from);
+  if (sent.value.text !== text.value) sent.value = { text: text.value, key: newIdempotencyKey() };
+  await addIncidentNote(props.incident, sent.value, page.from);
   text.value = '';
+  sent.value = { text: '', key: '' };
   emit('added');
 }
 </script>

@@ -41,6 +41,8 @@ import CommandSteps from '../../../components/CommandSteps.vue';
 /** `isLive`: the chart ends at the present, so the preview does too, however old the chart's last answer is. */
 const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: Period; isLive: boolean }>();
 const draft = defineModel<AlertDraft | null>('draft', { default: null });
+/** The name of the rule that this form has added. It outlasts a change of the range. */
+const addedName = defineModel<string>('addedName', { required: true });
 const emit = defineEmits<{ preview: [preview: AlertPreview | null]; close: [] }>();
 const page = usePage();
 const network = useNetwork();
@@ -58,7 +60,6 @@ const form = reactive<{ -readonly [Field in keyof AlertDraft]: AlertDraft[Field]
 });
 const saving = useAction();
 const sentName = ref('');
-const addedName = ref('');
 const removed = shallowRef<RuleSetting | null>(null);
 const error = ref('');
 
@@ -92,7 +93,9 @@ const edit = computed(() => {
 const addedRule = computed(() => editing.rules.value?.find(({ name }) => name === addedName.value));
 const failure = computed(() => {
   const other = editing.rules.value?.find(({ name }) => name === sentName.value);
-  if (!saving.isConflict.value || other === undefined) return saving.error.value || error.value || editing.error.value;
+  if (!saving.isConflict.value) return saving.error.value || error.value || editing.error.value;
+  // The editor words the other rule in the units of the policy, so the form waits for that rule itself.
+  if (other === undefined) return `Somebody else has just added the rule ${sentName.value}. Your rule is not saved.`;
   const theirs = describeThresholds(
     other,
     other.metric === props.response.metric.name ? props.response.metric.unit : '1',
@@ -116,7 +119,12 @@ const outcome = computed(() => {
 const remarks = computed(() => {
   const { lines = [], omitted = 0, missing = [] } = single.value ?? {};
   const stepMs = Math.max(0, ...lines.map((line) => line.stepMs));
+  const { name, unit } = props.response.metric;
+  const existing = (editing.rules.value ?? []).filter(({ metric, state }) => metric === name && state !== 'off');
   return [
+    ...existing.map((rule) =>
+      printable(`The rule ${rule.name} already watches this metric: ${describeThresholds(rule, unit)}.`),
+    ),
     ...(combinesSeries(props.response)
       ? [
           `The chart combines ${seriesCountOf(props.response)} series. The rule and this preview compare each series on each machine with the threshold.`,

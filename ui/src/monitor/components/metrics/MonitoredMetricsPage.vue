@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The page "Metrics" with the monitor: the changes as ticks, the metrics of services, and the form of a new rule. */
-import { computed, defineAsyncComponent, ref, shallowRef, useTemplateRef } from 'vue';
+import { computed, defineAsyncComponent, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { isAgeOfTimestamp, type SeriesResponse } from '@starling/contract';
 import type { AlertPreview } from '../../domain/alert-preview.ts';
 import { changesOfChart, siteOfChart, ticksOf } from '../../domain/chart-changes.ts';
@@ -30,6 +30,8 @@ const alertPlace = useTemplateRef('alertPlace');
 const wantsAlert = ref(false);
 const alertDraft = shallowRef<AlertDraft | null>(null);
 const preview = shallowRef<AlertPreview | null>(null);
+const addedRule = ref('');
+watch([wantsAlert, () => JSON.stringify(question.value)], () => (addedRule.value = ''));
 
 /** A rule on the age of a Unix time needs the field `measure`, which the form cannot write. */
 const isAge = computed(() => isAgeOfTimestamp(question.value?.metric ?? ''));
@@ -59,6 +61,7 @@ function ticksOfChart(response: SeriesResponse): PlotTick[] {
       <Teleport v-if="wantsAlert && alertPlace && !isAge" :to="alertPlace">
         <AlertMe
           v-model:draft="alertDraft"
+          v-model:added-name="addedRule"
           :question="asked"
           :response="response"
           :period="period"

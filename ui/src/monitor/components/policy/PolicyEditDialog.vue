@@ -43,12 +43,12 @@ const warning = computed(() => {
     editing.canEdit.value,
   );
 });
-/** The editor words a conflict in the units of the policy. The dialog uses its own units once it has the present entry. */
+/** The editor words a conflict in the units of the policy, such as 0.7 for 70 %. So the dialog shows the entry itself. */
 const failure = computed(() => {
   if (!isConflict.value) return error.value;
   if (props.isBlocked) return '';
   return props.content === undefined || props.content === sentContent.value
-    ? error.value
+    ? 'Somebody else has just changed this entry. Your change is not saved.'
     : `Somebody else has just changed this entry, so nothing was removed. It was: ${sentContent.value}.`;
 });
 
