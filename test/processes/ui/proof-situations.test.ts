@@ -63,6 +63,22 @@ describe.skipIf(browserSkipReason !== '')(`The graph and the proof${browserSkipR
     }
   });
 
+  it('shows the signed number above a chart whose history is altered, and says that its curve is not verified', async () => {
+    const alterAnswer = (path: string, body: HistoryResponse): void => {
+      if (!path.endsWith('/history')) return;
+      for (const { metric, means } of body.series) {
+        if (metric === 'system.memory.utilization') means.fill(0.997, -2);
+        if (metric === 'system.cpu.load_average.1m') means.fill(617);
+      }
+    };
+    const page = await open(6, 'shop', '?node=db-1&range=15m', { alterAnswer });
+    await page.locator('[data-verdict=verified]').waitFor();
+    const load = page.locator('[data-title="Load over a minute"]');
+    await load.getByTestId('unverified').waitFor();
+    expect(await load.locator('.legend').innerText()).toMatch(/^tasks \d\d?\.\d+ ✓$/);
+    expect(await page.locator('[data-title=Memory] .legend').innerText()).toMatch(/^used [3-7]\d\.\d % ✓/);
+  });
+
   it('covers the last day of a chart over days, leaves a year uncovered, and marks altered hours', async () => {
     const faults: ProxyFaults = {};
     const page = await open(6, 'died-last-night', '', faults);

@@ -23,6 +23,8 @@ const props = defineProps<{
   address?: ChartAddress | undefined;
   /** A large chart has the slot `legend` beside its plot. */
   isLarge?: boolean;
+  /** The newest signed value of each line, which replaces the end of that line while the pointer is elsewhere. */
+  signedNumbers?: readonly (number | null)[] | undefined;
 }>();
 const emit = defineEmits<{ point: [atMs: number | null]; zoom: [period: Period] }>();
 const page = usePage();
@@ -67,16 +69,18 @@ onBeforeUnmount(() => plot?.destroy());
 
 const legend = computed(() => {
   const { chart, period, forecasts } = props.content;
-  const ofValues = legendOf(props.content, props.cursorMs).map(({ value, oldAtMs, ...entry }) => {
-    const quantity = formatQuantity(value, chart.unit, chart.name);
+  const ofValues = legendOf(props.content, props.cursorMs).map(({ value, oldAtMs, ...entry }, i) => {
+    const signed = props.cursorMs === null ? props.signedNumbers?.[i] : undefined;
+    const quantity = formatQuantity(signed === undefined ? value : signed, chart.unit, chart.name);
     const note = oldAtMs === null ? '' : ` (last reported ${formatSince(oldAtMs, period.toMs)})`;
-    return { ...entry, text: `${quantity}${note}` };
+    return { ...entry, text: `${quantity}${note}`, isSigned: typeof signed === 'number' };
   });
   const ofForecasts = forecasts.map(({ colour, fullAtMs }) => ({
     label: 'forecast',
     colour,
     style: 'dotted',
     text: `full at ${formatSince(fullAtMs, period.toMs)}`,
+    isSigned: false,
   }));
   return [...ofValues, ...ofForecasts];
 });
@@ -104,11 +108,14 @@ const description = computed(() => {
           ><strong v-else>{{ content.chart.title }}</strong> <span class="muted">{{ note }}</span></span
         >
         <span class="legend small">
-          <span v-for="({ label, colour, style, text }, i) in legend" :key="i" class="entry"
+          <span v-for="({ label, colour, style, text, isSigned }, i) in legend" :key="i" class="entry"
             ><span class="key" :style="{ borderTop: `2px ${style} var(${colour})` }" /><span class="secondary">{{
               label
             }}</span>
-            {{ text }}</span
+            {{ text
+            }}<span v-if="isSigned" class="good" title="From the newest signed record" data-testid="signed-number">
+              ✓</span
+            ></span
           >
         </span>
       </slot>
@@ -129,7 +136,12 @@ const description = computed(() => {
         <p v-if="note !== ''" class="small muted">{{ note }}</p>
       </div>
     </div>
-    <div class="foot" :class="{ small: !isLarge }"><slot /></div>
+    <div class="foot" :class="{ small: !isLarge }">
+      <slot name="proof">
+        <p v-if="obstacle === null" class="small secondary" data-testid="unverified">curve not verified</p>
+      </slot>
+      <slot />
+    </div>
   </figure>
 </template>
 

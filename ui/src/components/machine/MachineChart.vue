@@ -13,6 +13,7 @@ import { shownMetric } from '../../domain/metric-choice.ts';
 import { selectorOfNode } from '../../domain/network-view.ts';
 import { seriesOfChart } from '../../domain/series-plot.ts';
 import { addressOfQuestion, questionsOfChart } from '../../domain/series-question.ts';
+import { signedNumbersOf } from '../../domain/signed-numbers.ts';
 import type { Period } from '../../domain/view-history.ts';
 import { useChosenProof } from '../../stores/chosen-proof.ts';
 import type { HistoryWindow } from '../../stores/machine-history.ts';
@@ -62,6 +63,12 @@ const series = computed(
 const content = computed(() => contentOf(props.chart, { ...props.facts, series: series.value }));
 
 const proof = useChosenProof().of(props.nodeId);
+const signedNumbers = computed(() => {
+  if (!proof?.signed.value || props.timeWindow.endMs !== null) return undefined;
+  const ids = [...props.chart.lines.map(({ metric }) => metric), 'system.cpu.logical.count'];
+  const readings = new Map(ids.map((id) => [id, proof.readingOf(props.definitions.get(id))]));
+  return signedNumbersOf(props.chart, readings, props.facts.period.toMs);
+});
 const verdicts = computed(() =>
   props.chart.lines.flatMap(({ metric, label }) => {
     const curve = series.value.get(metric);
@@ -86,7 +93,7 @@ const coverage = computed(() => {
   if (matching.length === 0 || fromMs >= toMs) return null;
   const lines =
     matching.length === content.value.lines.length ? '' : `${matching.map(({ label }) => label).join(', ')}: `;
-  return `${lines}signed from ${timeOf(fromMs)} to ${timeOf(toMs)}`;
+  return `${lines}curve signed from ${timeOf(fromMs)} to ${timeOf(toMs)}`;
 });
 watchEffect((onCleanup) => {
   if (alteration.value === null) return;
@@ -118,15 +125,16 @@ const isAsking = computed(() => props.mayAsk && answer.value === null && error.v
       :content="content"
       :note="noteOf(content)"
       :cursor-ms="cursorMs ?? restingMsOf?.(content) ?? null"
+      :signed-numbers="signedNumbers"
       :address="address"
-      :empty-text="isAsking ? 'Asking the machine ...' : 'No values are known for this period.'"
+      :empty-text="isAsking ? 'Loading ...' : 'No values are known for this period.'"
       @point="cursorMs = $event"
       @zoom="emit('zoom', $event)"
     >
-      <p v-if="alteration !== null"><AlteredMark :text="alteration" /></p>
-      <p v-else-if="coverage !== null" class="secondary" data-testid="signed-period">✓ {{ coverage }}</p>
-      <!-- The empty line keeps the plots of one row at the same height. -->
-      <p v-else-if="proof !== null" aria-hidden="true">&nbsp;</p>
+      <template #proof>
+        <p v-if="alteration !== null"><AlteredMark :text="alteration" /></p>
+        <p v-else-if="coverage !== null" class="secondary" data-testid="signed-period">✓ {{ coverage }}</p>
+      </template>
       <p v-if="missing !== undefined" class="secondary" data-testid="missing-machines">{{ printable(missing) }}</p>
     </ChartCard>
   </div>

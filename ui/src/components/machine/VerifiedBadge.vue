@@ -4,12 +4,14 @@ import { computed, ref } from 'vue';
 import { printable } from '@starling/contract';
 import { formatCount, formatDateTime, formatSpan, inGroups } from '../../domain/format.ts';
 import { describeText, describeValue } from '../../domain/proof-text.ts';
+import { useNounOf } from '../../stores/member-noun.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { Proof } from '../../stores/proof.ts';
 
 /** `isInGraph`: the badge stands beside the graph, and not on the member's page. */
 const props = defineProps<{ proof: Proof; isInGraph?: boolean }>();
 const network = useNetwork();
+const noun = useNounOf(props.proof.nodeId);
 const { verdict, evidence, obstacle, signed, checkedMs, alteredCharts } = props.proof;
 /** The texts change with each record, so they are drawn only while somebody reads them. */
 const isOpen = ref(false);
@@ -41,9 +43,9 @@ const summary = computed(() => {
   if (verdict.value === 'unavailable') return obstacle.value;
   if (verdict.value === 'expired') return 'The signature was made while the certificate was valid.';
   if (verdict.value === 'checking') return 'signature, certificate and values';
-  return props.isInGraph ? 'name, labels and value' : 'name, labels and values; charts only where they have a ✓';
+  return props.isInGraph ? 'name, labels and value' : 'name, labels and values; in charts, only what has a ✓';
 });
-const name = computed(() => printable(signed.value?.node.name ?? 'this member'));
+const name = computed(() => printable(signed.value?.node.name ?? `this ${noun.value}`));
 </script>
 
 <template>
@@ -57,7 +59,8 @@ const name = computed(() => printable(signed.value?.node.name ?? 'this member'))
           <li v-for="text in problems.slice(0, maxProblems)" :key="text">{{ text }}</li>
         </ul>
         <p>
-          Something between this member and your browser may have changed the data. Check the gateway and each proxy.
+          Something between this {{ noun }} and your browser may have changed the data. Check the gateway and each
+          proxy.
         </p>
       </template>
       <template v-if="signed !== null && evidence?.certificate">
@@ -67,13 +70,13 @@ const name = computed(() => printable(signed.value?.node.name ?? 'this member'))
         </p>
         <p v-if="isInGraph">
           The graph shows the signed value of {{ name }}. No signature covers its state, the ages, the lines and the
-          arrows. The other members are checked when you choose them.
+          arrows. The other {{ network.memberNoun.value }}s are checked when you choose them.
         </p>
         <template v-else>
-          <p>The line below the name and “All values” show signed values.</p>
+          <p>The line below the name, each number with a ✓, and “All values” show signed values.</p>
           <p>
-            A chart with a ✓ agrees with the means that {{ name }} has signed for that period. No signature covers its
-            newest minutes, a brief peak, or the other charts.
+            A curve with a ✓ agrees with the means that {{ name }} has signed for that period. No signature covers its
+            newest minutes, a brief peak, or the other curves.
           </p>
           <p>
             {{ network.fromName.value }} works out the state, the problems, the services and the connection. This
