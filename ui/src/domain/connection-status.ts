@@ -53,6 +53,15 @@ function describeSilence({ hasGatewayAnswered, gatewayError, from }: ConnectionF
   return gatewayError ?? 'No updates arrive from the gateway.';
 }
 
+function describeCutOff({ from, nowMs, isCertificateExpired }: ConnectionFacts, sinceMs: number): string {
+  const since = formatSince(sinceMs, nowMs);
+  const state =
+    isCertificateExpired === true
+      ? `alone since ${since}, because a certificate has expired`
+      : `cut off since ${since}`;
+  return `${from} has been ${state}: it has no connection to the others, so it shows their last known state.`;
+}
+
 export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   const { stream, upstream, from, lastUpdateMs, nowMs } = facts;
   const ageSeconds = lastUpdateMs === null ? null : (nowMs - lastUpdateMs) / 1_000;
@@ -87,10 +96,5 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   if (ageSeconds === null) return { state: 'connecting', detail: `Waiting for the first update from ${from}.` };
   if (isStale) return { ...problem('stale', describeSilence(facts)), isGatewaySilent: !facts.hasGatewayAnswered };
   if (facts.cutOffSinceMs === null) return { state: 'live', detail: null };
-  const since = formatSince(facts.cutOffSinceMs, nowMs);
-  const isExpired = facts.isCertificateExpired === true;
-  return {
-    state: 'cut-off',
-    detail: `${from} has been ${isExpired ? 'alone' : 'cut off'} since ${since}${isExpired ? ', because a certificate has expired' : ''}: it has no connection to the others, so it shows their last known state.`,
-  };
+  return { state: 'cut-off', detail: describeCutOff(facts, facts.cutOffSinceMs) };
 }
