@@ -107,7 +107,7 @@ it(`holds a complete history after each of ${deaths} kill -9`, { timeout: 60_000
       rollupOptions: {
         input: {
           file: join(import.meta.dirname, 'state-file.ts'),
-          history: join(import.meta.dirname, '..', '..', '..', 'telemetry', 'src', 'history', 'history.ts'),
+          history: join(import.meta.dirname, '..', '..', '..', 'telemetry', 'src', 'past', 'signed', 'history.ts'),
         },
         output: { entryFileNames: '[name].mjs' },
       },
