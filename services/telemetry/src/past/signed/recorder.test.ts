@@ -96,3 +96,20 @@ it('keeps each value at its time across a restart in the middle of an interval',
     series: [{ hour: [0.25, 0.25, undefined, 0.5, 0.5] }],
   });
 });
+
+it('ends its means of five minutes at round times, whenever the node has started', () => {
+  const recorder = new Recorder(['cpu'], null, { monotonicMs: 0, wallMs: wallMs + 120_000 });
+  const recap = decodeRecap(run(recorder, [0, 480], (second) => (second < 180 ? 0 : 1), wallMs + 120_000));
+  expect(recap).toMatchObject({ lag: 0, series: [{ day: [0, 1] }] });
+});
+
+it.each([
+  { savedLag: 3, roundLag: 5, day: [1, 2] },
+  { savedLag: 8, roundLag: 1, day: [1, 2, 3] },
+  { savedLag: 1, roundLag: 8, day: [1] },
+])('moves saved means from the lag $savedLag to the nearest round times', ({ savedLag, roundLag, day }) => {
+  const now = { monotonicMs: 0, wallMs: wallMs + 30_000 * roundLag };
+  const series = [{ metric: 'cpu', hour: Array<number>(30).fill(3), day: [1, 2], dayMaxima: [1, 2] }];
+  const recorder = new Recorder(['cpu'], { endMs: now.wallMs, lag: savedLag, series }, now);
+  expect(recorder.recap(now, [])).toMatchObject({ lag: roundLag, series: [{ day }] });
+});

@@ -1,4 +1,7 @@
-/** Keeps the last day of selected metrics of this machine, as means over 30 seconds and over 5 minutes. */
+/**
+ * Buffers the last day of the signed series in memory, as means over 30 seconds and over 5 minutes. The day is not read from
+ * the store, because a machine must still publish it while its disk hangs or its clock is unset.
+ */
 import { metricId, type Now } from '@starling/gossip';
 import {
   type Incident,
@@ -57,18 +60,19 @@ export class Recorder {
   #predecessor: RecapPredecessor | undefined;
 
   /**
-   * Starts recording. `recap` is an existing history to continue, saved before a restart or inherited from a replaced
+   * Starts recording. `saved` is an existing history to continue, saved before a restart or inherited from a replaced
    * node.
    */
-  constructor(metrics: readonly string[], recap: Recap | null, now: Now) {
+  constructor(metrics: readonly string[], saved: Recap | null, now: Now) {
+    const recap = saved && withRoundDay(saved);
     this.select(metrics);
     this.#endMs = now.monotonicMs;
     this.#predecessor = recap?.predecessor;
-    this.#lag = recap?.lag ?? 0;
+    this.#lag = recap?.lag ?? roundLagAt(now.wallMs);
     if (recap === null) return;
     for (const { metric, hour, day, dayMaxima } of recap.series) {
       const long = emptyInterval();
-      for (const value of hour.slice(hour.length - recap.lag))
+      for (const value of hour.slice(Math.max(0, hour.length - recap.lag)))
         if (value !== undefined) add(long, value, recapSteps.hour.seconds);
       const values = { hour: [...hour], day: [...day], dayMaxima: [...dayMaxima] };
       this.#series.set(metric, { ...values, short: emptyInterval(), long });
@@ -149,11 +153,38 @@ export class Recorder {
       push(series.hour, short.weight === 0 ? undefined : short.sum / short.weight, recapSteps.hour.max);
       series.short = emptyInterval();
       if (this.#lag !== 0) continue;
-      push(series.day, long.weight === 0 ? undefined : long.sum / long.weight, recapSteps.day.max);
-      push(series.dayMaxima, long.weight === 0 ? undefined : long.max, recapSteps.day.max);
+      pushDay(series, long);
       series.long = emptyInterval();
     }
   }
+}
+
+/** Returns the lag with which the 5-minute intervals end within 15 seconds of the steps of a chart. */
+function roundLagAt(wallMs: number): number {
+  return Math.round(wallMs / stepMs) % ratio;
+}
+
+/** Moves the 5-minute values of an earlier release, or from before a step of the clock, to the nearest steps of a chart. */
+function withRoundDay(recap: Recap): Recap {
+  const lag = roundLagAt(recap.endMs);
+  const shift = recap.lag - lag;
+  const series = recap.series.map(({ metric, hour, day, dayMaxima }): RecapSeries => {
+    // The newest value now lies in the open interval, which continues from the values of the hour.
+    if (shift < -ratio / 2) return { metric, hour, day: day.slice(0, -1), dayMaxima: dayMaxima.slice(0, -1) };
+    if (shift <= ratio / 2) return { metric, hour, day, dayMaxima };
+    // The open interval has now ended.
+    const open = emptyInterval();
+    for (const value of hour.slice(-recap.lag, hour.length - lag)) if (value !== undefined) add(open, value, 1);
+    const closed = { metric, hour, day: [...day], dayMaxima: [...dayMaxima] };
+    pushDay(closed, open);
+    return closed;
+  });
+  return { ...recap, lag, series };
+}
+
+function pushDay({ day, dayMaxima }: Pick<Series, 'day' | 'dayMaxima'>, { sum, weight, max }: Interval): void {
+  push(day, weight === 0 ? undefined : sum / weight, recapSteps.day.max);
+  push(dayMaxima, weight === 0 ? undefined : max, recapSteps.day.max);
 }
 
 function add(interval: Interval, value: number, seconds: number): void {
