@@ -61,7 +61,7 @@ it('the requests that visitors give up count as failed, in the text, the chart a
   const shop: SiteTraffic = { perSecond: 3, brokenShare: 1, brokenStatus: 499 };
   const fleet = await startHost('nginx', { 'shop.example': shop });
   const { checks } = await fleet.api('listChecks');
-  expect(checks[0]?.requests?.text).toContain('100 % fail');
+  expect(checks[0]?.requests?.text).toMatch(/^last \d min: .*100 % fail/);
   const [all, failed] = [await lastRateOf('requests'), await lastRateOf('failed_requests')];
   expect([all > 1, failed]).toEqual([true, all]);
   expect(await fleet.metrics()).toMatch(/^starling_site_failed_requests_total\{site="shop\.example"\} \d{3}$/m);

@@ -267,6 +267,7 @@ export function reportRequests(site: string, view: FinderView): Pick<CheckInfo, 
   const slowRatio = timedCount === 0 || slowAfterMs === 0 ? null : sumOf(counters, ({ slow }) => slow) / timedCount;
   const sharedWith = [...new Set(counters.flatMap(({ sites }) => sites))].filter((other) => other !== site);
   const rate = perMinute < 10 ? String(Number(perMinute.toFixed(1))) : formatCount(Math.round(perMinute));
+  const minutes = Math.max(1, ...counters.map(({ seconds }) => Math.round(seconds / 60)));
   const parts = [
     `${rate} ${rate === '1' ? 'request' : 'requests'} a minute${sharedWith.length === 0 ? '' : ' with other sites'}`,
     ...(failedRatio === null ? [] : [`${formatShare(failedRatio)} fail`]),
@@ -281,7 +282,7 @@ export function reportRequests(site: string, view: FinderView): Pick<CheckInfo, 
       meanSeconds: meanMs === null ? null : meanMs / 1_000,
       sharedWith: sharedWith.map(printable),
       time: new Date(Math.min(...counters.map(({ atMs }) => atMs))).toISOString(),
-      text: parts.join(', '),
+      text: `last ${minutes} min: ${parts.join(', ')}`,
     },
   };
 }

@@ -52,7 +52,7 @@ const requests = object({
     description: 'The other sites whose requests the router counts together with these requests',
   },
   time: { type: 'string', format: 'date-time', description: 'End of the five minutes that the figures cover' },
-  text: { type: 'string', description: 'Such as `180 requests a minute, 0.2 % fail, 42 ms on average`' },
+  text: { type: 'string', description: 'Such as `last 5 min: 180 requests a minute, 0.2 % fail, 42 ms on average`' },
 });
 
 const span = object({
