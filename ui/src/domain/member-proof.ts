@@ -18,7 +18,7 @@ import {
   SignedMember,
   type SignedState,
 } from '@starling/verification';
-import { readingsOf, type ShownNode } from './network-view.ts';
+import { type ShownNode, steadyReadingsOf } from './network-view.ts';
 
 /** Values as an answer of the gateway has them. */
 export interface SentValues {
@@ -76,7 +76,7 @@ export class MemberProof {
   ): Promise<Evidence> {
     const { checks, bundles, certificate } = await this.#checker.check({ record, trust, nowMs: Date.now() });
     const state = certificate === null ? null : this.#member.add(bundles);
-    this.#signed = state && { node: state, readings: readingsOf(state, state.metrics, this.#signed ?? undefined) };
+    this.#signed = state && { node: state, ...steadyReadingsOf(state, state.metrics, this.#signed ?? undefined) };
     const known = new Set(this.#waiting.map(({ node }) => node));
     this.#waiting = [...this.#waiting, ...values.filter(({ node }) => !known.has(node))].slice(-maxWaitingAnswers);
     for (const { node, metrics } of this.#waiting)

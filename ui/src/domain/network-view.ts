@@ -8,12 +8,13 @@ import {
 } from '@starling/contract';
 import type { Agreement, AsOf, MetricInfo, NodeSummary, Peer, StreamedNode } from '@starling/contract';
 import { updateRejectionTimes, type RejectionTimes } from './rejections.ts';
+import { type SteadyReadings, withSteadyRates } from './steady-rates.ts';
 
 /** A node with its newest record. `values` has the main metrics only. */
 export type ShownNode = Omit<NodeSummary, 'view'>;
 
 /** Values of one node, with the rates of its counters. */
-export interface Measured {
+export interface Measured extends SteadyReadings {
   readonly node: Pick<ShownNode, 'values' | 'sampleTime' | 'slowSampleTime'>;
   /** By metric id: gauges as reported, counters as their increase per second, null while that is unknown. */
   readonly readings: ReadonlyMap<string, number | null>;
@@ -132,7 +133,7 @@ function* nodesOf(
     };
     const ownValues = programValues.get(number);
     const sample = ownValues && { ...node, values: ownValues };
-    const firstMetric = sample && { node: sample, readings: readingsOf(sample, known.metrics, before?.firstMetric) };
+    const firstMetric = sample && { node: sample, ...steadyReadingsOf(sample, known.metrics, before?.firstMetric) };
     yield [id, { node, readings: readingsOf(node, known.metrics, before), readAtMs, firstMetric }];
   }
 }
@@ -225,6 +226,15 @@ export function readingsOf(
     else readings.set(id, elapsed > 0 && rate >= 0 && Number.isFinite(rate) ? rate : null);
   }
   return readings;
+}
+
+/** Returns the readings for a number that follows each sample, such as the label of a program in the graph. */
+export function steadyReadingsOf(
+  node: Measured['node'],
+  metrics: ReadonlyMap<string, MetricInfo>,
+  before: Measured | undefined,
+): SteadyReadings {
+  return withSteadyRates(node, readingsOf(node, metrics, before), metrics, before);
 }
 
 /** Components use the id of a peer as key, so it must be unique. */
