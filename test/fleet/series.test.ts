@@ -42,7 +42,7 @@ story(
     );
     expect(
       (await runCommand(host2, ['history', 'host-2', '--metric', memory.metric, '--by', 'service'])).output,
-    ).toMatch(/^indexer +[ ▁-█]+ last 191 MiB/m);
+    ).toMatch(/^indexer +[ ▁-█]+ last step 191 MiB/m);
     expect((await runCommand(host2, ['history', 'host-2', '--by', 'none', '--csv'])).output).toMatch(
       /^time,"CPU busy"\n/,
     );

@@ -10,7 +10,7 @@ export const queries = {
   /** The query of both history routes: for one node, and for all nodes. */
   history: {
     from: time('Start, by default `1h` and at most `366d`'),
-    to: time('End, by default now. With another end, the answer stops after the last whole step'),
+    to: time('End, by default now. The last step is the step in which the period ends'),
     step: {
       type: 'string',
       description: 'Time between two values, such as `30s` or `5m`; chosen by the node if absent',

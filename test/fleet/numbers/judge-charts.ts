@@ -1,4 +1,4 @@
-/** Judges the charts, their CSV files, the gossiped history and the links to a fixed period. */
+/** Judges the charts, their CSV files and the signed history. */
 import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
 import { maxRoundingFactor } from '../../../services/telemetry/src/past/format/packed-values.ts';
 import { minSlowReadingInterval } from '../../../services/telemetry/src/measuring/sampler.ts';
@@ -20,8 +20,21 @@ import {
 
 type Chart = Transcript['charts'][number];
 
-/** A chart has four digits. A rate may be off by 5 %. */
-const tolerances = { gauge: 0.005, counter: 0.05 } as const;
+/**
+ * A value is rounded to four digits in its minute, its half hour, the machine's answer and the chart. A rate may lack a
+ * twentieth of its events without a mark (accuracy.md).
+ */
+const tolerances = { gauge: 4 * 0.000_5, counter: 0.05 } as const;
+
+/** The signed history has steps of 30 s that begin with its node, so a reader may draw a value that far from its time. */
+export const signedShiftSeconds = 30;
+export const signedSlack: Slack = {
+  late: storeSlack.late + signedShiftSeconds,
+  early: storeSlack.early + signedShiftSeconds,
+};
+
+/** A sum leaves out a step that has begun this recently, because only some machines have measured in that step. */
+const settleSeconds = 25;
 
 /** The totals of a story are whole events, so the shortest time between two reads, in seconds, may have one event more. */
 const eventRate = 1 / minSlowReadingInterval;
@@ -29,18 +42,21 @@ const eventRate = 1 / minSlowReadingInterval;
 /** A step may lack 45 s without a mark, and a row may have the seconds of one read more than its minute. */
 const negligibleOutageSeconds = 65;
 
-function describe({ machine, query }: Shown<unknown>): string {
+export function describe({ machine, query }: Shown<unknown>): string {
   return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
 }
 
-/** Returns the steps of an answer, each cut off at the time of the question. */
-function stepsOf({ second, answer }: Shown<SeriesResponse | HistoryResponse>, startMs: number): [number, Period][] {
+/** Returns the steps that an answer must have. The last step ends with the period, which a store rounds up to a minute. */
+export function stepsOf(shown: Shown<SeriesResponse | HistoryResponse>, startMs: number): [number, Period][] {
+  const { second, query, answer } = shown;
   const start = (Date.parse(answer.from) - startMs) / 1_000;
+  const toMs = query['to'] === undefined ? Infinity : Date.parse(query['to']);
+  const end = Math.min(second, (('lines' in answer ? 60_000 * Math.ceil(toMs / 60_000) : toMs) - startMs) / 1_000);
   const steps: [number, Period][] = [];
   for (let step = 0; ; step++) {
     const from = start + step * answer.stepSeconds;
-    if (from >= second) return steps;
-    steps.push([step, { from, to: Math.min(second, from + answer.stepSeconds) }]);
+    if (from >= end) return steps;
+    steps.push([step, { from, to: Math.min(end, from + answer.stepSeconds) }]);
   }
 }
 
@@ -76,8 +92,8 @@ export function judgeChart(story: Story, chart: Chart, startMs: number): string[
       const isMarked = isMarkedAt(answer, startMs + 1_000 * period.from, series);
       const context = { story, chart, series, period, isSum, isMarked, isExact: !isOneReplica };
       const values = lines.flatMap((line) => line.values[step] ?? []);
-      const isDrawn = step < (answer.lines[0]?.values.length ?? Infinity);
-      const fault = isDrawn ? (findWrongValue(context, values) ?? findWrongMark(context, values)) : null;
+      if (values.length === 0 && period.from > chart.second - settleSeconds) continue;
+      const fault = findWrongValue(context, values) ?? findWrongMark(context, values);
       if (fault !== null) faults.push(`line "${key}" from ${period.from} s to ${period.to} s: ${fault}`);
     }
   }
@@ -106,9 +122,10 @@ function findWrongValue(context: StepContext, values: readonly number[]): string
   const { story, chart, series, period, isSum, isMarked } = context;
   const { type } = metrics[chart.query['metric'] as MetricName];
   // The gossiped history stands in for a machine that does not answer.
-  const slack = isNamedAsMissing(context) ? { late: 360, early: 360 } : storeSlack;
+  const slack = isNamedAsMissing(context) ? signedSlack : storeSlack;
   const truth = truthOfStep(story, isSum ? [series] : series.map((one) => [one]), period, slack);
   if (truth === null) return values.length === 0 ? null : `${values.join()} is shown, but nothing existed`;
+  // A series that exists for less than the time between two reads may be missed.
   const mayBeEmpty = truth.sureSeconds <= 20 || isMarked || isNamedAsMissing(context);
   if (values.length === 0) return mayBeEmpty ? null : `${describeBounds(truth)} is neither shown nor marked`;
   const bounds = allowedValues(context, truth, slack);
@@ -208,10 +225,8 @@ function withGossipResolution({ low, high }: Bounds): Bounds {
   return { low: low / maxRoundingFactor, high: high * maxRoundingFactor };
 }
 
-/** The gossiped history has one value for 30 s or 5 minutes. */
+/** The signed history does not say for which part of a step a series existed, so a mean may lie between the extremes. */
 export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startMs: number): string[] {
-  const seconds = shown.query['from'] === '15m' || shown.query['from'] === '1h' ? 80 : 330;
-  const slack = { late: seconds, early: seconds };
   return shown.answer.series.flatMap(({ name, metric: id, means, maxima }) => {
     const series = story.series.filter((one) => one.machine === name && gossipIdOf(one) === id);
     const [first] = series;
@@ -220,9 +235,9 @@ export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startM
     return stepsOf(shown, startMs).flatMap(([step, period]) => {
       const [mean, peak] = [means[step] ?? null, maxima[step] ?? null];
       if (mean === null && peak === null) return [];
-      const extremes = truthOfStep(story, [series], period, slack)?.extremes;
+      const extremes = truthOfStep(story, [series], period, signedSlack)?.extremes;
       // A reset loses the events since the last read, and the signed history has no field that could mark the loss.
-      const near = widen(period, slack);
+      const near = widen(period, signedSlack);
       const hasReset =
         isOfUser && first.pieces.some(({ from, total }) => total === 0 && near.from < from && from < near.to);
       const isWrong = (value: number | null, rounding: number): boolean => {
@@ -235,23 +250,5 @@ export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startM
       const truth = extremes ? describeBounds(extremes) : 'nothing';
       return `history of ${describe(shown)}: ${id} of ${name} from ${period.from} s: ${wrong} is shown for ${truth}`;
     });
-  });
-}
-
-/** A link may lose values only to a crash. The gossiped history grows coarser with age, so only its steps must stay. */
-export function judgeLink(story: Story, [first, again]: Transcript['links'][number], startMs: number): string[] {
-  const endOf = ({ answer }: typeof first): number => {
-    const values = 'lines' in answer ? answer.lines[0]?.values : answer.series[0]?.means;
-    return Date.parse(answer.from) + 1_000 * answer.stepSeconds * (values?.length ?? 0);
-  };
-  const lateSeconds = (endOf(again) - Date.parse(first.query['to'] ?? '')) / 1_000;
-  if (lateSeconds > 2) return [`link of ${describe(first)}: the last step takes in ${lateSeconds} s of newer values`];
-  if (!('lines' in first.answer && 'lines' in again.answer)) return [];
-  const end = (endOf(first) - startMs) / 1_000;
-  if (blindPeriods(story, first.machine).some(({ from, to }) => from < end && to > end - 60)) return [];
-  const [before = [], after = []] = [first.answer, again.answer].map(({ lines }) => lines[0]?.values ?? []);
-  return stepsOf(first, startMs).flatMap(([step, period]) => {
-    const [was, is] = [before[step] ?? null, after[step] ?? null];
-    return was === is ? [] : `link of ${describe(first)}: ${was} from ${period.from} s has become ${is}`;
   });
 }

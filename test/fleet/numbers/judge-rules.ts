@@ -1,11 +1,12 @@
 /** Judges the rules and their previews. Both compare each series on its own, so the placement of replicas does not matter. */
 import { firingSpans, isPartial } from '../../../ui/src/monitor/domain/alert-preview.ts';
+import { signedSlack } from './judge-charts.ts';
 import type { Scrape, Transcript } from './play.ts';
 import { type OracleRule, rules, ruleWindowSeconds } from './questions.ts';
 import type { Period, Story, TrueSeries } from './story.ts';
 import { blindPeriods, boundsIn, type Bounds, isWithin, overlaps, storeSlack, widen } from './truth.ts';
 
-/** A good value ends a condition within this time. */
+/** A good value ends a condition after the rule's window, the delay of the value, and two measurements of an idle node. */
 const settleSeconds = ruleWindowSeconds + storeSlack.late + 30;
 
 function isBeyond({ direction, threshold }: OracleRule, value: number): boolean {
@@ -59,7 +60,7 @@ export function judgePreview(story: Story, shown: Transcript['previews'][number]
       from: (fromMs - startMs) / 1_000,
       to: (toMs - startMs) / 1_000,
     }));
-    const slack = answer.missing.length > 0 ? { late: 360, early: 360 } : storeSlack;
+    const slack = answer.missing.length > 0 ? signedSlack : storeSlack;
     const invented = spans
       .filter((span) => !series.some((one) => isEverBeyond(rule, boundsIn(one, widen(span, slack)))))
       .map(({ from }) => `${place} fires at ${from} s without a cause`);

@@ -2,6 +2,7 @@
 import { type ConditionInfo, type HistoryResponse, seriesCsv, type SeriesResponse } from '@starling/contract';
 import { askSingleSeries, seriesCountOf, type SingleSeries } from '../../../ui/src/monitor/domain/alert-preview.ts';
 import { Dice } from '../search/dice.ts';
+import { type Excerpt, type Link, PeriodReader } from './periods.ts';
 import { filters, ranges, rules, rulesFile } from './questions.ts';
 import { Stage } from './stage.ts';
 import { type MetricName, metrics, type Story } from './story.ts';
@@ -33,8 +34,8 @@ export interface Transcript {
   /** The answers from the gossiped history. */
   readonly histories: Shown<HistoryResponse>[];
   readonly previews: Shown<SingleSeries>[];
-  /** The answers to the same link at two times. */
-  readonly links: (readonly [Shown<SeriesResponse | HistoryResponse>, Shown<SeriesResponse | HistoryResponse>])[];
+  readonly links: Link[];
+  readonly excerpts: Excerpt[];
 }
 
 const metricNames = Object.keys(metrics) as MetricName[];
@@ -42,9 +43,9 @@ const metricNames = Object.keys(metrics) as MetricName[];
 export async function play(story: Story): Promise<Transcript> {
   const reader = new Reader(story, await Stage.open(story, rulesFile));
   await reader.scrapeUntil(0.6 * story.seconds);
-  const openLinksAgain = await reader.openLinks();
+  await reader.copyLinks();
   await reader.scrapeUntil(story.seconds);
-  await openLinksAgain();
+  await reader.readPeriods();
   await reader.readCharts();
   await reader.readHistories();
   await reader.readPreviews();
@@ -56,12 +57,15 @@ class Reader {
   readonly #story: Story;
   readonly #stage: Stage;
   readonly #dice: Dice;
+  readonly #periods: PeriodReader;
 
   constructor(story: Story, stage: Stage) {
     this.#story = story;
     this.#stage = stage;
     this.#dice = new Dice(story.seed + 1e6);
-    this.transcript = { startMs: stage.startMs, scrapes: [], charts: [], histories: [], previews: [], links: [] };
+    this.#periods = new PeriodReader(story, stage);
+    const { links, excerpts } = this.#periods;
+    this.transcript = { startMs: stage.startMs, scrapes: [], charts: [], histories: [], previews: [], links, excerpts };
   }
 
   /** Scrapes at uneven times. A random node serves each scrape, as behind a load balancer. */
@@ -81,23 +85,14 @@ class Reader {
     }
   }
 
-  /** Opens links to periods that end in the middle of a step. Returns the function that opens the same links again. */
-  async openLinks(): Promise<() => Promise<void>> {
+  async copyLinks(): Promise<void> {
     const machine = this.#pickMachine();
-    if (machine === undefined) return async () => undefined;
-    const timeOf = (ago: number): string =>
-      new Date(this.#stage.startMs + 1_000 * (this.#stage.second - ago)).toISOString();
-    const period = { from: timeOf(this.#dice.pick([900, 3_600, 80_000])), to: timeOf(this.#dice.between(0, 20)) };
-    const open = async (): Promise<Shown<SeriesResponse | HistoryResponse>[]> => [
-      await this.#chart(machine, { ...this.#selection('system.network.io'), ...period, node: machine }),
-      await this.#chart(machine, { ...this.#selection('stock_items'), ...period, node: machine }),
-      await this.#history(machine, machine, period),
-    ];
-    const first = await open();
-    return async () => {
-      if (!this.#stage.fleet.isAnswering(machine)) return;
-      for (const [index, again] of (await open()).entries()) this.transcript.links.push([first[index] ?? again, again]);
-    };
+    if (machine !== undefined) await this.#periods.copyLinks(machine);
+  }
+
+  async readPeriods(): Promise<void> {
+    await this.#periods.openLinksAgain();
+    await this.#periods.readExcerpts(this.#pickMachine() ?? '');
   }
 
   /** Each metric is drawn in each range, in one of the ways in which its series can combine. */
@@ -108,7 +103,7 @@ class Reader {
         const machine = this.#pickMachine() ?? '';
         const shown = await this.#chart(machine, {
           ...this.#selection(metric),
-          from,
+          ...this.#periods.pickPeriod(from),
           by: dice.pick(['none', 'none', 'machine', 'machine,labels']),
           ...(dice.chance(0.2) && { node: machine }),
           ...(dice.chance(0.4) && { combine: 'sum' }),
@@ -120,7 +115,8 @@ class Reader {
 
   async readHistories(): Promise<void> {
     for (const from of ranges) {
-      const shown = await this.#history(this.#pickMachine() ?? '', this.#dice.pick(this.#story.machines), { from });
+      const period = this.#periods.pickPeriod(from);
+      const shown = await this.#history(this.#pickMachine() ?? '', this.#dice.pick(this.#story.machines), period);
       this.transcript.histories.push(shown);
     }
   }

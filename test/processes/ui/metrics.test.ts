@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { chartRangeNames } from '../../../ui/src/domain/series.ts';
 import { expectReadable } from './accessibility.ts';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 import { muteMachine } from './stand-in-series.ts';
@@ -41,6 +42,18 @@ describe.skipIf(browserSkipReason !== '')(`A person asks${browserSkipReason}`, (
   const line = (page: Page, name: string, hasText: RegExp): Locator =>
     page.locator(`[data-line="${name}"]`, { hasText });
 
+  async function downloadRows(page: Page): Promise<string[]> {
+    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'CSV').click()]);
+    return readFileSync(await download.path(), 'utf8').split('\n');
+  }
+
+  async function copyLink(page: Page): Promise<string> {
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await button(page, 'Copy link').click();
+    await button(page, 'Copied').waitFor();
+    return page.evaluate(() => navigator.clipboard.readText());
+  }
+
   it('which container has grown since yesterday, and takes the answer along as a table and as a link', async () => {
     const page = await open(host);
     await page.getByTestId('picture').waitFor();
@@ -52,18 +65,30 @@ describe.skipIf(browserSkipReason !== '')(`A person asks${browserSkipReason}`, (
     await line(page, 'shop/db', /46\d MiB\s*0 B$/).waitFor();
     await expectReadable(page);
 
-    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'CSV').click()]);
-    const rows = readFileSync(await download.path(), 'utf8').split('\n');
+    const rows = await downloadRows(page);
     expect(rows[0]).toMatch(/^time,"photos\/server","shop\/db",/);
     expect(rows.length).toBeGreaterThan(288);
 
-    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-    await button(page, 'Copy link').click();
-    await button(page, 'Copied').waitFor();
-    const address = await page.evaluate(() => navigator.clipboard.readText());
+    const address = await copyLink(page);
     expect(address).toMatch(/page=metrics&metric=starling\.service\.memory\.usage&.*zoom=\S+Z\.\.\S+Z$/);
     await page.goto(address);
     await line(page, 'photos/server', /\+(?:29\d|30\d) MiB$/).waitFor();
+  });
+
+  it('another person to open a link, which has the numbers of the live chart on every range', async () => {
+    const sender = await open(host);
+    const reader = await open(host);
+    const numbersOf = async (page: Page) => ({
+      rows: await downloadRows(page),
+      legend: await page.getByTestId('legend').innerText(),
+    });
+    for (const range of chartRangeNames) {
+      await sender.goto(`${host.url}?page=metrics&metric=starling.service.cpu.time&range=${range}`);
+      const live = await numbersOf(sender);
+      expect(live.legend, range).toMatch(/Mean .*\d\d:\d\d to .*\d\d:\d\d/);
+      await reader.goto(await copyLink(sender));
+      expect(await numbersOf(reader), range).toEqual(live);
+    }
   });
 
   it('what used the CPU at 03:00, and still sees the services at a past moment of the overview', async () => {

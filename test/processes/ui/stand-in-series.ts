@@ -67,11 +67,14 @@ function seriesOf(system: MadeUpSystem | null, node: string): MadeUpSeries[] {
 function storeOf(all: readonly MadeUpSeries[]): SeriesStore {
   const read = (
     wanted: readonly MadeUpSeries[],
-    { fromMs, stepMs, steps }: StepRange,
+    { fromMs, stepMs, steps, lastStepMs = stepMs }: StepRange,
     _statistic: string,
     visit: (series: MadeUpSeries, values: StepValues, firstMeasuredStep: number) => void,
   ): Promise<void> => {
-    const timesMs = Float64Array.from({ length: steps }, (_, step) => fromMs + (step + 0.5) * stepMs);
+    const timesMs = Float64Array.from(
+      { length: steps },
+      (_, step) => fromMs + step * stepMs + (step === steps - 1 ? lastStepMs : stepMs) / 2,
+    );
     for (const series of wanted) {
       const values = timesMs.map((atMs) => (atMs < Date.now() - keptMs ? Number.NaN : series.valueAt(atMs)));
       visit(series, { values, partial: new Map() }, 0);

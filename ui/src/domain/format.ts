@@ -55,6 +55,11 @@ export function formatSince(atMs: number, nowMs: number): string {
   return nowMs - atMs < day * 1_000 ? text.slice('2026-11-24 '.length) : text;
 }
 
+/** `14:10 to 14:25`. If the period began more than a day ago, both ends have their dates. */
+export function formatPeriod(fromMs: number, toMs: number, nowMs: number): string {
+  return `${formatSince(fromMs, nowMs)} to ${formatSince(toMs, nowMs + toMs - fromMs)}`;
+}
+
 /** Cuts out the middle of a long name, because nodes often differ only at its end. */
 export function cutMiddle(name: string, maxLength: number): string {
   if (name.length <= maxLength) return name;

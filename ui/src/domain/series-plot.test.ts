@@ -1,11 +1,14 @@
 import type { ListedSeriesMetric, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
+import { formatPeriod } from './format.ts';
 import { chartsOf } from './machine-charts.ts';
 import { metricOf } from './sample-network.fixture.ts';
 import {
   changeOf,
   croppedSeries,
   datedSeries,
+  describeLastStep,
+  linkPeriodOf,
   perMinute,
   plotOfSeries,
   seriesOfChart,
@@ -130,4 +133,16 @@ it('a gauge of a user opens with a line for each series if a service or a machin
   };
   expect([groupingOf('service', 1, 1), groupingOf('service', 3, 3)]).toEqual(['service', 'machine,labels']);
   expect([groupingOf('queue', 3, 3), groupingOf('queue', 4, 3)]).toEqual(['machine', 'machine,labels']);
+});
+
+it('the newest values name their period, and a link ends within the last minute of that period', () => {
+  const toMs = fromMs + 250 * 60_000;
+  const cut = { ...response, stepSeconds: 7_200, to: new Date(toMs).toISOString() };
+  const dated = datedSeries(cut, { fromMs: fromMs + 1_000, toMs: toMs - 1_000 }, period.toMs);
+  expect(describeLastStep(dated, toMs)).toBe(`Mean ${formatPeriod(fromMs + 240 * 60_000, toMs, toMs)}`);
+  expect(linkPeriodOf(dated)).toEqual({ fromMs: fromMs + 30_000, toMs: toMs - 30_000 });
+});
+
+it('a period of a week has a date at both ends', () => {
+  expect(formatPeriod(fromMs - 7 * 86_400_000, fromMs, fromMs)).toMatch(/^2026-12-\d\d \S+ to 202\d-\d\d-\d\d \S+$/);
 });

@@ -11,6 +11,7 @@ import {
   titledLines,
 } from '@starling/contract';
 import type { PlotBand, PlotContent, PlotLine, PlotTick } from './chart-content.ts';
+import { formatPeriod } from './format.ts';
 import type { Chart } from './machine-charts.ts';
 import { checkUp } from './series-question.ts';
 import { type Series, timesOf } from './series.ts';
@@ -33,11 +34,41 @@ export interface PlotMarks {
 const colours = 10;
 /** A smaller difference between the two clocks may be the delay of the answer, and would only make round times odd. */
 const minClockOffsetMs = 10_000;
+const linkMarginMs = 30_000;
 
 export function datedSeries(response: SeriesResponse, period: Period, readAtMs: number): DatedSeries {
   const offsetMs = readAtMs - Date.parse(response.asOf.time);
   const fromMs = Date.parse(response.from) + (Math.abs(offsetMs) >= minClockOffsetMs ? offsetMs : 0);
   return { response, period, fromMs };
+}
+
+/** Returns the end of the last step on the page clock. A node of release 0.10.0 does not name that end. */
+function endOfSteps({ response, period, fromMs }: DatedSeries): number {
+  return response.to === undefined ? period.toMs : fromMs + Date.parse(response.to) - Date.parse(response.from);
+}
+
+/**
+ * Returns the period for a link to the steps of this answer. Both ends lie half a minute inside the steps, so that the delay
+ * of a request or a small error of the reader's clock adds no step.
+ */
+export function linkPeriodOf(dated: DatedSeries): Period {
+  const firstStepEndMs = dated.fromMs + 1_000 * dated.response.stepSeconds;
+  const fromMs = Math.min(Math.max(dated.period.fromMs, dated.fromMs + linkMarginMs), firstStepEndMs - linkMarginMs);
+  return { fromMs, toMs: Math.max(fromMs + 1_000, endOfSteps(dated) - linkMarginMs) };
+}
+
+/** Returns the newest step in which any line has a value, or -1. */
+export function lastKnownStepOf(response: SeriesResponse): number {
+  return Math.max(-1, ...titledLines(response).map(({ values }) => values.findLastIndex((value) => value !== null)));
+}
+
+/** Names what the newest values of a chart are, such as `Mean 14:00 to 14:23`. Returns an empty text without values. */
+export function describeLastStep(dated: DatedSeries, nowMs: number): string {
+  const { stepSeconds, statistic } = dated.response;
+  const step = lastKnownStepOf(dated.response);
+  const fromMs = dated.fromMs + 1_000 * stepSeconds * step;
+  const toMs = Math.min(fromMs + 1_000 * stepSeconds, endOfSteps(dated));
+  return step === -1 ? '' : `${statistic === 'max' ? 'Peak' : 'Mean'} ${formatPeriod(fromMs, toMs, nowMs)}`;
 }
 
 /** Lets the period begin at the first value, if more than a quarter of the chart would otherwise be empty. */

@@ -24,11 +24,15 @@ export interface MachineHistory {
 /** An answer about the past does not change. */
 const pastIntervalMs = 3_600_000;
 
-export function agesOf({ spanMs, endMs }: HistoryWindow): [startAgeMs: number, endAgeMs: number] {
+/** @param fineMs for how long the asked store has its finest values */
+export function agesOf(
+  { spanMs, endMs }: HistoryWindow,
+  fineMs: number = maxAgeMs,
+): [startAgeMs: number, endAgeMs: number] {
   const endAgeMs = endMs === null ? 0 : Math.max(0, pageTimeMs() - endMs);
   // A short range stays within the last day if it can, since older values are much coarser.
-  const isWithinDay = spanMs <= maxAgeMs && endAgeMs < maxAgeMs;
-  return [Math.min(endAgeMs + spanMs, isWithinDay ? maxAgeMs : chartRanges['1y'].ms), endAgeMs];
+  const isWithinDay = spanMs <= fineMs && endAgeMs < maxAgeMs;
+  return [Math.min(endAgeMs + spanMs, isWithinDay ? fineMs : chartRanges['1y'].ms), endAgeMs];
 }
 
 /** Returns true if the window begins before the last 15 minutes, of which every node has each sample. */

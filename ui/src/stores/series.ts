@@ -4,6 +4,7 @@ import { GatewayApiError } from '../api/rest.ts';
 import { awaitsMachines, fetchSeries, fetchSeriesList } from '../api/series.ts';
 import { type DatedSeries, datedSeries } from '../domain/series-plot.ts';
 import type { SeriesQuestion } from '../domain/series-question.ts';
+import { chartRanges } from '../domain/series.ts';
 import { pageTimeMs } from './clock.ts';
 import { agesOf, type HistoryWindow } from './machine-history.ts';
 import { usePage } from './page.ts';
@@ -19,6 +20,8 @@ export interface SeriesOptions {
 }
 
 const maxLines = 20;
+/** The machines answer by the minute for ten minutes more than a day, so a fresh link to 24 hours keeps its first steps. */
+const fineMs = chartRanges['24h'].ms + 9 * 60_000;
 const intervalsMs = { busy: 5_000, min: 20_000, max: 120_000, complete: 3_600_000 } as const;
 
 /** The answer has one entry for each question, and none if the shown node runs with telemetry only. */
@@ -37,7 +40,7 @@ export function useSeries({ questions, window, limit, isOnScreen }: SeriesOption
       return Math.min(intervalsMs.max, Math.max(intervalsMs.min, spanMs / 180));
     },
     request: async (showEarly) => {
-      const [startAgeMs, endAgeMs] = agesOf(window());
+      const [startAgeMs, endAgeMs] = agesOf(window(), fineMs);
       if (startAgeMs <= endAgeMs) throw new GatewayApiError('The machines keep their values for a year.');
       const ago = (ageMs: number): string => `${Math.round(ageMs / 1_000)}s`;
       const fields = { from: ago(startAgeMs), to: ago(endAgeMs), limit: String(limit()) };

@@ -21,7 +21,7 @@ const answer: HistoryResponse = {
 it('draws one line for each metric, with gaps, and names its last and highest value', () => {
   const chart = ['▁', '▅', ' ', '█'].map((cell) => cell.repeat(15)).join('');
   expect(formatHistory(answer)).toBe(
-    `node-3 from 11:00 UTC to 12:00 UTC\n\nCPU busy  ${chart}  last 50.0 %, highest 90.0 %\n`,
+    `node-3 from 11:00 UTC to 12:00 UTC, in steps of 15m\n\nCPU busy  ${chart}  last step 50.0 %, highest 90.0 %\n`,
   );
   expect(formatHistory({ ...answer, series: [] })).toBe('There is no history for this period yet.\n');
 });
@@ -108,10 +108,10 @@ const drawWith = (main: object, recent: () => object) => {
 it('draws the own metrics of a machine below its main metrics, with their shorter period', async () => {
   const lines = (await drawWith(answer, () => withQueue)).split('\n').filter((line) => line !== '');
   expect(lines).toEqual([
-    'node-3 from 11:00 UTC to 12:00 UTC',
+    'node-3 from 11:00 UTC to 12:00 UTC, in steps of 15m',
     expect.stringMatching(/^CPU busy /),
-    'Own metrics of node-3 from 11:46 UTC to 12:01 UTC',
-    expect.stringMatching(/^queue_length .* last 7, highest 9$/),
+    'Own metrics of node-3 from 11:46 UTC to 12:01 UTC, in steps of 7m30s',
+    expect.stringMatching(/^queue_length .* last step 7, highest 9$/),
     'For a longer past of such a metric, add --metric NAME --by labels.',
   ]);
 });

@@ -91,7 +91,7 @@ describe('verify', () => {
     const args = ['node-1', '--url', url, '--trust', write('ca.crt', root), '--cluster', cluster];
     expect(await runVerify([...args, '--history'])).toBe(0);
     expect(output).toMatch(
-      /: verified\n[^]*ok {7}History: This node signed what it measured from [^]*node-1 from 10:59 UTC to 11:59 UTC\n\nCPU busy +▅ ?█ {2}last 50.0 %, highest 50.0 %\n$/,
+      /: verified\n[^]*ok {7}History: This node signed what it measured from [^]*node-1 from 10:59 UTC to 11:59 UTC, in steps of 30s\n\nCPU busy +▅ ?█ {2}last step 50.0 %, highest 50.0 %\n$/,
     );
   });
 

@@ -1,5 +1,6 @@
 /** Draws past values in a terminal, one line of bars for each series. */
 import { formatMetric, type HistoryResponse, printable } from '@starling/contract';
+import { formatDuration } from '@starling/runtime';
 import { timeOf } from '../terminal.ts';
 
 type Values = HistoryResponse['series'][number]['means'];
@@ -10,6 +11,8 @@ interface Scale {
 }
 
 export interface Charts extends Pick<HistoryResponse, 'asOf' | 'from' | 'stepSeconds'> {
+  /** The end of the last step, if that step may be shorter than the others. */
+  readonly to?: string;
   readonly subject: string;
   readonly rows: readonly {
     readonly title: string;
@@ -26,7 +29,7 @@ const chartColumns = { min: 10, max: 60 } as const;
 const bars = [...'▁▂▃▄▅▆▇█'];
 
 export function drawCharts(
-  { asOf, from, stepSeconds, subject, rows, hasOneScale }: Charts,
+  { asOf, from, to, stepSeconds, subject, rows, hasOneScale }: Charts,
   terminalColumns: number = Infinity,
 ): string {
   const labelled = rows.map(({ title, metric, means, maxima }) => {
@@ -34,7 +37,7 @@ export function drawCharts(
       const quantity = formatMetric(value, metric.unit, metric.name);
       return `${quantity.number} ${quantity.unit}`.trim();
     };
-    const summary = `last ${text(known(means).at(-1))}, highest ${text(highest(known(maxima)))}`;
+    const summary = `last step ${text(known(means).at(-1))}, highest ${text(highest(known(maxima)))}`;
     return { title: printable(title), means, summary };
   });
   const titleColumns = highest(labelled.map(({ title }) => title.length));
@@ -45,9 +48,10 @@ export function drawCharts(
     const chart = chartOf(means, commonScale ?? scaleOf([means]), columns);
     return `${title.padEnd(titleColumns)}  ${chart}  ${summary}\n`;
   });
-  const endMs = Math.min(Date.parse(from) + 1_000 * stepSeconds * (rows[0]?.means.length ?? 0), Date.parse(asOf.time));
+  const wholeStepsEndMs = Date.parse(from) + 1_000 * stepSeconds * (rows[0]?.means.length ?? 0);
+  const endMs = Math.min(to === undefined ? wholeStepsEndMs : Date.parse(to), Date.parse(asOf.time));
   const end = timeOf(new Date(endMs).toISOString(), asOf.time);
-  return `${printable(subject)} from ${timeOf(from, asOf.time)} to ${end}\n\n${lines.join('')}`;
+  return `${printable(subject)} from ${timeOf(from, asOf.time)} to ${end}, in steps of ${formatDuration(1_000 * stepSeconds)}\n\n${lines.join('')}`;
 }
 
 function known(values: Values): number[] {

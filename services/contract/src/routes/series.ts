@@ -96,25 +96,33 @@ const incompleteSpan = object({
   to: { type: 'string', format: 'date-time' },
 });
 
-const valuesResponse = object({
-  asOf,
-  metric,
-  by: { type: 'string', description: 'As in the request' },
-  statistic: { type: 'string', enum: ['mean', 'max'] },
-  from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
-  stepSeconds: { type: 'number' },
-  lines: { type: 'array', items: line, description: 'The largest first; empty if no series matches' },
-  rest: {
-    anyOf: [object({ series: seriesCount, values }), { type: 'null' }],
-    description: 'All other matching series as one line; null if there are none',
+const valuesResponse = object(
+  {
+    asOf,
+    metric,
+    by: { type: 'string', description: 'As in the request' },
+    statistic: { type: 'string', enum: ['mean', 'max'] },
+    from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
+    to: {
+      type: 'string',
+      format: 'date-time',
+      description: 'End of the last step: the end of the period, rounded up to a minute, or to a coarser stored value',
+    },
+    stepSeconds: { type: 'number' },
+    lines: { type: 'array', items: line, description: 'The largest first; empty if no series matches' },
+    rest: {
+      anyOf: [object({ series: seriesCount, values }), { type: 'null' }],
+      description: 'All other matching series as one line; null if there are none',
+    },
+    machines,
+    incomplete: {
+      type: 'array',
+      items: incompleteSpan,
+      description: 'The steps whose values may lack a machine or a series, at most 256 spans',
+    },
   },
-  machines,
-  incomplete: {
-    type: 'array',
-    items: incompleteSpan,
-    description: 'The steps whose values may lack a machine or a series, at most 256 spans',
-  },
-});
+  ['to'],
+);
 
 export type SeriesListResponse = FromSchema<typeof listResponse>;
 export type SeriesResponse = FromSchema<typeof valuesResponse>;

@@ -30,16 +30,17 @@ describe('a time range', () => {
     expect(readRange({}, 1, nowMs)).toEqual({ fromMs: nowMs - 3_600_000, stepMs: 30_000, steps: 120 });
     expect(readRange({ from: '24h' }, 1, nowMs)).toMatchObject({ stepMs: 300_000, steps: 289 });
     expect(readRange({ from: '24h', to: '23h', step: '10m' }, 1, nowMs)).toEqual({
-      ...{ fromMs: Date.parse('2026-12-21T12:00:00Z'), stepMs: 600_000, steps: 7 },
+      fromMs: Date.parse('2026-12-21T12:00:00Z'),
+      stepMs: 600_000,
+      steps: 7,
+      lastStepMs: 30_000,
     });
   });
 
-  it('ends before an unfinished step if its end is fixed, so that a link keeps its numbers', () => {
+  it('includes the step in which it ends up to that end, so that a link keeps its numbers', () => {
     const link = { from: '2026-12-22T10:00:00Z', to: '2026-12-22T12:00:20Z' };
-    const stepsAfter = (ms: number): number => readRange(link, 1, nowMs + ms).steps;
-    expect([stepsAfter(0), stepsAfter(3_600_000), readRange({ from: link.from }, 1, nowMs).steps]).toEqual([
-      24, 24, 25,
-    ]);
+    for (const laterMs of [0, 3_600_000])
+      expect(readRange(link, 1, nowMs + laterMs)).toMatchObject({ stepMs: 300_000, steps: 25, lastStepMs: 20_000 });
   });
 
   it('has longer steps the more series there are, and refuses shorter ones', () => {

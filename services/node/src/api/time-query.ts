@@ -1,6 +1,6 @@
 /** Reads the times in queries, such as `?from=2h&to=2026-12-22T14:00:00Z&step=5m`. */
 import { dayMs, hourMs, minuteMs, rejectRequest } from '@starling/contract';
-import { countSteps, isFixedEnd, readQueryTime, type TimeRange } from '@starling/telemetry/view';
+import { cutRange, readQueryTime, type TimeRange } from '@starling/telemetry/view';
 import { parseDuration } from '@starling/runtime';
 
 export { readQueryTime };
@@ -41,5 +41,5 @@ export function readRange(
       `step=${step} gives more than ${maxSteps} values. Use step=${usualMs / 1_000}s, a shorter time or one metric.`,
     );
   const startMs = Math.floor(fromMs / stepMs) * stepMs;
-  return { fromMs: startMs, stepMs, steps: countSteps(startMs, stepMs, { toMs, nowMs, isFixed: isFixedEnd(to) }) };
+  return cutRange({ fromMs: startMs, stepMs, steps: Math.ceil((toMs - startMs) / stepMs) }, toMs);
 }

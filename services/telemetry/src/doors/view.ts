@@ -1,5 +1,5 @@
 /** The state of the whole network and its past, as this node knows them. */
-export { countSteps, isFixedEnd, readQueryTime } from '../past/query/query-time.ts';
+export { cutRange, readQueryTime } from '../past/query/query-time.ts';
 export type {
   ChangeListener,
   EventSelection,

@@ -16,13 +16,9 @@ import type {
 import type { RecordKind } from '../records/record-kind.ts';
 import type { NodeId } from '@starling/gossip';
 import type { Incident } from '../past/format/recap.ts';
+import type { TimeRange } from '../past/query/query-time.ts';
 
-/** Equal steps; all times are Unix times. */
-export interface TimeRange {
-  readonly fromMs: number;
-  readonly stepMs: number;
-  readonly steps: number;
-}
+export type { TimeRange };
 
 /** All if absent. */
 export interface HistorySelection {

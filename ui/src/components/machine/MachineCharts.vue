@@ -146,7 +146,7 @@ function reasonOf({ chart, period }: PlotContent): string {
   const isTooOld = pageTimeMs() - Math.min(period.toMs, ended ?? period.toMs) > shortHistoryMs;
   return isTooOld && cards.value.length > 0
     ? 'Other machines keep these values for 15 minutes only.'
-    : 'No values were measured in this period.';
+    : 'This node has no values of the machine for this period.';
 }
 
 function noteOf(content: PlotContent): string {

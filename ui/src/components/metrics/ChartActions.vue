@@ -5,7 +5,7 @@ import { useClipboard } from '@vueuse/core';
 import type { Period } from '../../domain/view-history.ts';
 import { usePage } from '../../stores/page.ts';
 
-const props = defineProps<{ response: SeriesResponse; period: Period }>();
+const props = defineProps<{ response: SeriesResponse; linkPeriod: Period }>();
 const page = usePage();
 const { copy, copied } = useClipboard({ legacy: true });
 const downloadMs = 60_000;
@@ -20,7 +20,9 @@ function download(): void {
 
 /** The link names the metric and the period, so that its reader sees the same chart tomorrow. */
 function copyLink(): Promise<void> {
-  return copy(page.address({ metric: page.metric ?? props.response.metric.name, zoom: props.period, pastMs: null }));
+  return copy(
+    page.address({ metric: page.metric ?? props.response.metric.name, zoom: props.linkPeriod, pastMs: null }),
+  );
 }
 </script>
 

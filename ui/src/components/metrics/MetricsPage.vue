@@ -93,9 +93,9 @@ onMounted(() => scrollTo(0, 0));
         />
         <RangeBar :range="range" />
       </template>
-      <template #actions="{ question: asked, response, period }">
+      <template #actions="{ question: asked, response, period, linkPeriod }">
         <slot name="actions" :question="asked" :response="response" :period="period" />
-        <ChartActions :response="response" :period="period" />
+        <ChartActions :response="response" :link-period="linkPeriod" />
       </template>
     </SeriesChart>
     <slot name="below" />

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Chooses the time that the charts of a page show. */
-import { formatSince } from '../../domain/format.ts';
+import { formatPeriod, formatSince } from '../../domain/format.ts';
 import { type ChartRange, chartRangeNames, chartRanges } from '../../domain/series.ts';
 import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
@@ -30,10 +30,7 @@ function choose(name: ChartRange): void {
     </div>
     <template v-if="page.zoom !== null">
       <button type="button" class="button" @click="page.zoom = null">Reset zoom</button>
-      <span
-        >{{ formatSince(page.zoom.fromMs, network.nowMs.value) }} to
-        {{ formatSince(page.zoom.toMs, network.nowMs.value) }}</span
-      >
+      <span>{{ formatPeriod(page.zoom.fromMs, page.zoom.toMs, network.nowMs.value) }}</span>
     </template>
     <template v-if="page.pastMs !== null">
       <button type="button" class="button" @click="page.pastMs = null">Live</button>

@@ -8,7 +8,15 @@ import { describeFlaws, printable, type SeriesResponse } from '@starling/contrac
 import { useElementVisibility } from '@vueuse/core';
 import type { PlotBand, PlotTick } from '../../domain/chart-content.ts';
 import { formatQuantity, formatSince } from '../../domain/format.ts';
-import { croppedSeries, emptyPlot, perMinute, plotOfSeries, summarize } from '../../domain/series-plot.ts';
+import {
+  croppedSeries,
+  describeLastStep,
+  emptyPlot,
+  linkPeriodOf,
+  perMinute,
+  plotOfSeries,
+  summarize,
+} from '../../domain/series-plot.ts';
 import {
   addressOfQuestion,
   checkDuration,
@@ -44,7 +52,12 @@ const emit = defineEmits<{ zoom: [period: Period] }>();
 const cursorMs = defineModel<number | null>('cursorMs', { default: null });
 defineSlots<{
   controls?: () => unknown;
-  actions?: (chart: { question: SeriesQuestion; response: SeriesResponse; period: Period }) => unknown;
+  actions?: (chart: {
+    question: SeriesQuestion;
+    response: SeriesResponse;
+    period: Period;
+    linkPeriod: Period;
+  }) => unknown;
 }>();
 
 const limits = { small: 5, large: 10, most: 20 } as const;
@@ -79,7 +92,7 @@ const isAbsent = computed(
 const emptyText = computed(() => {
   if (answer.value === null) return error.value ?? 'Asking the machines ...';
   if (dated.value === null) return telemetryOnlyText;
-  return missing.value.length > 0 ? 'No values are known for this period.' : 'No values were measured in this period.';
+  return missing.value.length > 0 ? 'No values are known for this period.' : 'No machine has values for this period.';
 });
 
 const note = computed(() => {
@@ -93,9 +106,13 @@ const note = computed(() => {
   if (props.isLarge || metric?.unit !== 's' || mean === null) return '';
   return `mean ${formatQuantity(mean, chart.unit, chart.name)}`;
 });
-const moment = computed(() =>
-  props.isLarge || cursorMs.value === null ? '' : `at ${formatSince(cursorMs.value, pageTimeMs())}`,
-);
+/** Says of which time the numbers above a small chart are. Only a step of a minute passes for the present. */
+const heading = computed(() => {
+  if (props.isLarge || dated.value === null) return note.value;
+  if (cursorMs.value !== null) return `at ${formatSince(cursorMs.value, pageTimeMs())}`;
+  const lastStep = dated.value.response.stepSeconds > 60 ? describeLastStep(dated.value, pageTimeMs()) : '';
+  return [note.value, lastStep].filter((text) => text !== '').join('; ');
+});
 </script>
 
 <template>
@@ -103,7 +120,7 @@ const moment = computed(() =>
     <ChartCard
       v-if="!isAbsent"
       :content="content"
-      :note="moment || note"
+      :note="heading"
       :cursor-ms="cursorMs"
       :empty-text="emptyText"
       :is-large="isLarge"
@@ -115,12 +132,18 @@ const moment = computed(() =>
         <div class="controls">
           <slot name="controls" />
           <span v-if="dated !== null && content.lines.length > 0" class="controls actions">
-            <slot name="actions" :question="question" :response="dated.response" :period="dated.period" />
+            <slot
+              name="actions"
+              :question="question"
+              :response="dated.response"
+              :period="dated.period"
+              :link-period="linkPeriodOf(dated)"
+            />
           </span>
         </div>
       </template>
       <template v-if="isLarge && dated !== null && content.lines.length > 0" #legend>
-        <LegendTable :content="content" :cursor-ms="cursorMs" :response="dated.response" />
+        <LegendTable :content="content" :cursor-ms="cursorMs" :dated="dated" />
         <button v-if="dated.response.rest && !showsMost" type="button" class="link more" @click="showsMost = true">
           Show more lines
         </button>

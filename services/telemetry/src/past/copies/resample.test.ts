@@ -18,6 +18,13 @@ it('prefers values of the same resolution to finer ones, which may cover only a 
   expect(resample(range, [fine, exact]).means).toEqual([1, 1, 1, 1, 1]);
 });
 
+it('ends the last step with its period, and continues coarse values there with finer values', () => {
+  const coarse = { endMs: 240_000, stepMs: 120_000, means: [10, 500] };
+  const fine = { endMs: 240_000, stepMs: 60_000, means: [10, 10, 100, 900] };
+  const cut = { fromMs: 0, stepMs: 600_000, steps: 1, lastStepMs: 180_000 };
+  expect(resample(cut, [fine, coarse])).toEqual({ means: [40], maxima: [100] });
+});
+
 it('keeps the highest of the finer values', () => {
   const samples = { endMs: 60_000, stepMs: 1_000, means: [0.9] };
   const mean = { endMs: 60_000, stepMs: 60_000, means: [0.6] };

@@ -39,6 +39,42 @@ export const maxCalmGapMs = 1.2 * limits.calmIntervalMs;
  * finer histories into account.
  */
 export function resample(range: TimeRange, sources: readonly PastValues[]): Resampled {
+  const { fromMs, stepMs, steps, lastStepMs } = range;
+  if (lastStepMs === undefined) return resampleWholeSteps(range, sources);
+  const whole = resampleWholeSteps({ fromMs, stepMs, steps: steps - 1 }, sources);
+  const last = resampleCutStep(fromMs + (steps - 1) * stepMs, lastStepMs, sources);
+  return { means: [...whole.means, ...last.means], maxima: [...whole.maxima, ...last.maxima] };
+}
+
+/**
+ * Returns the step in which a period ends. Each history continues where the next coarser history ends, so the step reaches
+ * its last sample. A value that lasts beyond the end counts only if the step has no other value.
+ */
+function resampleCutStep(fromMs: number, stepMs: number, sources: readonly PastValues[]): Resampled {
+  let sum = 0;
+  let weight = 0;
+  let highest = Number.NEGATIVE_INFINITY;
+  let coveredUntilMs = fromMs;
+  for (const source of sources.toSorted((a, b) => b.stepMs - a.stepMs)) {
+    const sinceMs = coveredUntilMs;
+    const { means, maxima = means } = source;
+    for (let i = means.length - 1; i >= 0 && endOf(source, i) > fromMs; i--) {
+      const value = means[i];
+      const endMs = endOf(source, i);
+      const lengthMs = lengthOf(source, i);
+      if (value === undefined || endMs > fromMs + stepMs || endMs - lengthMs / 2 < fromMs) continue;
+      highest = Math.max(highest, maxima[i] ?? value);
+      if (endMs - lengthMs / 2 < sinceMs) continue;
+      sum += value * lengthMs;
+      weight += lengthMs;
+      coveredUntilMs = Math.max(coveredUntilMs, endMs);
+    }
+  }
+  if (weight === 0) return resampleWholeSteps({ fromMs, stepMs, steps: 1 }, sources);
+  return { means: [rounded(sum / weight)], maxima: [rounded(highest)] };
+}
+
+function resampleWholeSteps(range: TimeRange, sources: readonly PastValues[]): Resampled {
   const isCoarse = ({ stepMs }: PastValues) => stepMs > range.stepMs;
   const inOrder = [...sources].sort((a, b) => (isCoarse(a) || isCoarse(b) ? a.stepMs - b.stepMs : b.stepMs - a.stepMs));
   const means = new Array<number | null>(range.steps).fill(null);

@@ -238,3 +238,10 @@ it.each([
 ])('a range of %i hours has steps of %i minutes', (hours, minutes) => {
   expect(rangeOf(nowMs - hours * 60 * minuteMs, nowMs, 400, nowMs).stepMs).toBe(minutes * minuteMs);
 });
+
+it.each(['7d', '30d', '1y'])('a period of %s ends within its last step, and takes in no later value', async (from) => {
+  const { chart } = await network({ a: (minute) => [usage('db', minute <= 30 ? 10 : minute <= 40 ? 100 : 5_000)] });
+  const answer = await chart({ from, to: new Date(startMs + 39.5 * minuteMs).toISOString(), points: '400' });
+  expect(answer.to).toBe('2027-01-01T00:40:00.000Z');
+  expect(answer.lines[0]?.values.at(-1)).toBeCloseTo(from === '7d' ? 100 : 32.5, -0.5);
+});

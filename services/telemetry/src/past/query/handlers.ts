@@ -27,6 +27,7 @@ import {
   type ValuesQuestion,
 } from './payloads.ts';
 import { mayBeOfProgram, withProgramFilter } from './programs.ts';
+import { endOfRange } from './query-time.ts';
 import type { RemovedMachine } from './removed-machines.ts';
 import { type HistorySources, networkTimeMs, replicatedAnswerOf } from './replicated-series.ts';
 import { readListQuery, readValuesQuery, type ValuesQuery } from './request.ts';
@@ -184,6 +185,7 @@ async function chartOf(
     by,
     statistic: question.statistic,
     from: new Date(question.range.fromMs).toISOString(),
+    to: new Date(endOfRange(question.range)).toISOString(),
     stepSeconds: question.range.stepMs / 1_000,
     lines: lines.map(({ name, series, values }): SeriesLine => ({
       ...(by === 'machine' ? memberOfLine(name, audience, programs) : { name }),

@@ -14,6 +14,7 @@ import {
 import { type Labels, valueOfLabel } from './label-filter.ts';
 import { describeMetric } from './metric-traits.ts';
 import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.ts';
+import { endOfRange } from './query-time.ts';
 
 /** Returns the 32-bit FNV-1a hash of a line's name in UTF-8. */
 export function hashOfName(name: string): number {
@@ -67,7 +68,7 @@ export class LineTotals {
     this.#operation = combination === 'mean' && question.statistic === 'max' ? 'max' : combination;
     this.#isOfPeaks = question.statistic === 'max';
     this.#range = question.range;
-    this.#untilMs = nowMs;
+    this.#untilMs = Math.min(nowMs, endOfRange(question.range));
   }
 
   /** Ignores a line without any value. */

@@ -4,6 +4,7 @@ import { limits, Reader, Writer } from '@starling/gossip/format';
 import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.ts';
 import type { LabelCondition } from './label-filter.ts';
 import type { Combination } from './metric-traits.ts';
+import type { TimeRange } from './query-time.ts';
 import { decodeValue, encodeValue, maxCode } from '../store/value-code.ts';
 
 export const questionLimits = {
@@ -26,8 +27,8 @@ export interface ValuesQuestion {
   readonly filter: readonly LabelCondition[];
   readonly metric: string;
   readonly grouping: Grouping;
-  /** The start and the step are multiples of a minute. */
-  readonly range: { readonly fromMs: number; readonly stepMs: number; readonly steps: number };
+  /** All times are multiples of a minute. */
+  readonly range: TimeRange;
   readonly statistic: 'mean' | 'max';
   /** Null lets the unit decide. */
   readonly combine: Combination | null;
@@ -126,7 +127,9 @@ export function encodeQuestion(question: SeriesQuestion): Uint8Array {
     .varint(range.stepMs / minuteMs)
     .varint(range.steps);
   writer.u8(statistics.indexOf(statistic)).u8(combinations.indexOf(combine)).u8(limit).varint(chosen.length);
-  return chosen.reduce((list, hash) => list.varint(hash), writer).finish();
+  for (const hash of chosen) writer.varint(hash);
+  if (range.lastStepMs !== undefined) writer.varint(range.lastStepMs / minuteMs);
+  return writer.finish();
 }
 
 /** Returns null for a malformed question, and for a type of a later release. */
@@ -149,7 +152,7 @@ function readValuesQuestion(reader: Reader, filter: readonly LabelCondition[]): 
   const metric = readText(reader);
   const type = readChoice(reader, groupings);
   const grouping: Grouping = type === 'label' ? { type, label: readText(reader) } : { type };
-  const range = {
+  const wholeSteps = {
     fromMs: minuteMs * reader.varintUpTo(maxMinutes),
     stepMs: minuteMs * reader.varintUpTo(maxMinutes),
     steps: reader.varintUpTo(questionLimits.steps),
@@ -158,6 +161,8 @@ function readValuesQuestion(reader: Reader, filter: readonly LabelCondition[]): 
   const combine = readChoice(reader, combinations);
   const limit = reader.varintUpTo(questionLimits.lines);
   const chosen = readList(reader, limit, () => reader.varintUpTo(2 ** 32 - 1));
+  const lastStepMs = reader.remaining === 0 ? 0 : minuteMs * reader.varintUpTo(wholeSteps.stepMs / minuteMs);
+  const range = lastStepMs === 0 ? wholeSteps : { ...wholeSteps, lastStepMs };
   const isValid =
     range.stepMs > 0 && range.steps > 0 && limit > 0 && range.steps * (limit + 1) <= questionLimits.values;
   return isValid ? { type: 'values', filter, metric, grouping, range, statistic, combine, limit, chosen } : null;

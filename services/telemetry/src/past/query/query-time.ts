@@ -1,6 +1,6 @@
-/** Reads a time in the query of a request, such as `2h` or `2026-12-22T14:00:00Z`, and the end of its period. */
+/** Reads a time in the query of a request, such as `2h` or `2026-12-22T14:00:00Z`, and defines the steps of its period. */
 import { dayMs, hourMs, minuteMs, rejectRequest } from '@starling/contract';
-import { parseDuration, readTime } from '@starling/runtime';
+import { readTime } from '@starling/runtime';
 
 /** Unix time, in the past. @throws ProblemError */
 export function readQueryTime(
@@ -22,31 +22,22 @@ export function readQueryTime(
   return Math.min(atMs, nowMs);
 }
 
-export interface QueryEnd {
-  /** The Unix time at which the requested period ends. */
-  readonly toMs: number;
-  readonly nowMs: number;
-  /** False if the period ends at the present, and so moves on. */
-  readonly isFixed: boolean;
+/** Equal steps from a Unix time on. The last step is shorter if the period ends within that step. */
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly steps: number;
+  /** Absent if the last step is whole. */
+  readonly lastStepMs?: number;
 }
 
-/** A client that states the end as an age misses a round time by this much. */
-const roundingMs = 2_000;
-const fewSteps = 10;
-
-/** Returns true unless the parameter `to` is absent or the age zero. */
-export function isFixedEnd(to: string = '0s'): boolean {
-  return parseDuration(to) !== 0;
+/** Returns the Unix time at which the last step ends. */
+export function endOfRange({ fromMs, stepMs, steps, lastStepMs = stepMs }: TimeRange): number {
+  return fromMs + (steps - 1) * stepMs + lastStepMs;
 }
 
-/**
- * Returns the number of steps from the start to the end of a period. A fixed period ends with its last whole step, because
- * the next step would take in newer values, and so differ from one request to the next. A period whose values have grown so
- * coarse that it has only a few steps keeps that step, once the step has ended.
- */
-export function countSteps(startMs: number, stepMs: number, { toMs, nowMs, isFixed }: QueryEnd): number {
-  const begun = Math.ceil((toMs - startMs) / stepMs);
-  const isCoarse = begun < fewSteps && stepMs > minuteMs && startMs + begun * stepMs <= nowMs;
-  const whole = Math.max(1, Math.floor((toMs + roundingMs - startMs) / stepMs));
-  return isFixed && !isCoarse ? Math.min(begun, whole) : begun;
+/** Cuts the last step off at a Unix time, so that a period has the same values however late somebody asks for it. */
+export function cutRange(range: TimeRange, toMs: number): TimeRange {
+  const excessMs = endOfRange(range) - toMs;
+  return excessMs > 0 ? { ...range, lastStepMs: range.stepMs - excessMs } : range;
 }

@@ -1,7 +1,7 @@
 /** Turns the parameters of a request to the API into a question, or rejects them with the reason. */
 import { dayMs, eachSeries, rejectRequest as reject, replicaLabel, type RouteHandlers } from '@starling/contract';
 import { encodeUtf8, limits } from '@starling/gossip/format';
-import { countSteps, isFixedEnd, readQueryTime } from './query-time.ts';
+import { cutRange, readQueryTime } from './query-time.ts';
 import { type LabelCondition, readFilter, splitMetricId } from './label-filter.ts';
 import {
   encodeQuestion,
@@ -83,6 +83,13 @@ export function rangeOf(fromMs: number, toMs: number, points: number, nowMs: num
   return aligned ?? rangeWith(finestMs * Math.ceil(rangeWith(finestMs, finestMs).steps / points), finestMs);
 }
 
+/** Rounds the end of a period up to the finest row that the stores still have for that time. */
+function endOfRowAt(toMs: number, nowMs: number): number {
+  const ageMs = nowMs - toMs;
+  const { stepMs } = tiers[ageMs <= dayMs ? 0 : ageMs <= 30 * dayMs ? 1 : 2];
+  return Math.ceil(toMs / stepMs) * stepMs;
+}
+
 /**
  * Returns the question for the machines, and the number of lines in the chart.
  * @throws ProblemError
@@ -111,7 +118,6 @@ export function readValuesQuery(
   // A sum would dip in a step that has just begun, for which only some machines have a value.
   const settledMs = by === 'machine' || machines === 1 ? toMs : Math.max(fromMs + 1, Math.min(toMs, nowMs - settleMs));
   const range = rangeOf(fromMs, settledMs, points, nowMs);
-  const steps = countSteps(range.fromMs, range.stepMs, { toMs, nowMs, isFixed: isFixedEnd(to) });
   const question: ValuesQuestion = {
     type: 'values',
     // The condition of a rule may name one replica, whose values are stored with the other replicas of its machine.
@@ -120,7 +126,7 @@ export function readValuesQuery(
     ),
     metric,
     grouping,
-    range: { ...range, steps: Math.min(range.steps, steps) },
+    range: cutRange(range, endOfRowAt(toMs, nowMs)),
     statistic: readChoice('statistic', query.statistic, ['mean', 'max']) ?? 'mean',
     combine: readChoice('combine', query.combine, ['sum', 'mean']),
     limit: grouping.type === 'none' ? 1 : limit,

@@ -4,6 +4,7 @@
  */
 import { BoundedMap } from '@starling/gossip';
 import { type StateDeclaration, stored } from '../../feature/state.ts';
+import { endOfRange } from '../query/query-time.ts';
 import { minuteMs, storedSourceOf } from './layout.ts';
 import type { StepRange } from './step-totals.ts';
 
@@ -124,9 +125,10 @@ export class Losses {
     const interruptions = this.#interruptions.filter(({ source }) => sources.has(source));
     for (let step = 0; step < range.steps; step++) {
       const startMs = range.fromMs + step * range.stepMs;
+      const endMs = Math.min(startMs + range.stepMs, endOfRange(range));
       let interruptedMs = 0;
       for (const { fromMs, toMs } of interruptions)
-        interruptedMs += Math.max(0, Math.min(toMs, startMs + range.stepMs) - Math.max(fromMs, startMs));
+        interruptedMs += Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, startMs));
       if (interruptedMs > negligibleShare * coveredMsOf(step)) unmeasured[step] = 1;
     }
   }

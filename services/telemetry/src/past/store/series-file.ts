@@ -4,6 +4,7 @@
  */
 import type { BlockFile } from '../../feature/block-storage.ts';
 import { shareOf, whole, wholeSpan, type Window } from '../query/coverage.ts';
+import { endOfRange } from '../query/query-time.ts';
 import { decodeValue } from './value-code.ts';
 import {
   decodeEntry,
@@ -244,20 +245,31 @@ export class SeriesFile {
     statistic: Statistic,
     measuredAtMs: number,
   ): Promise<StepTotals> {
-    const { fromMs, stepMs, steps } = range;
     const totals = new StepTotals(wanted, range, statistic);
-    const level = levelOf(range);
+    const coarsest = levelOf(range);
+    const endMs = endOfRange(range);
+    let from = range.fromMs;
+    // If the range ends within a row, finer rows give the rest of the last step.
+    for (let level: number = coarsest; level >= 0 && from < endMs; level--) {
+      const to = endMs - (endMs % (this.#tiers[level] as Tier).ring.stepMs);
+      await this.#addRows(totals, level, { from, to }, measuredAtMs);
+      from = to;
+    }
+    totals.hasEarlierRows = this.#tiers[coarsest].ring.hasRowBefore(range.fromMs);
+    return totals;
+  }
+
+  /** Adds the rows of one tier within a period, and the open intervals that have not reached that tier yet. */
+  #addRows(totals: StepTotals, level: number, period: Window, measuredAtMs: number): Promise<void> {
     for (const [finer, { open, ring }] of this.#tiers.slice(0, level + 1).entries()) {
-      if (open.seconds === 0) continue;
       const { from, to } = windowOf(open.interval, ring);
+      if (open.seconds === 0 || from < period.from || from >= period.to) continue;
       // An open half hour or day ends where the open interval of the finer tier begins.
       const window = { from, to: finer > 0 ? open.partsEndMs : Math.min(to, Math.max(from + 1, measuredAtMs)) };
       totals.addRow(this.#rowOf(finer, window), window);
     }
-    const { ring } = this.#tiers[level];
-    await ring.read(fromMs, fromMs + steps * stepMs, (row) => totals.addRow(row, windowOf(row.header.interval, ring)));
-    totals.hasEarlierRows = ring.hasRowBefore(fromMs);
-    return totals;
+    const { ring } = this.#tiers[level] as Tier;
+    return ring.read(period.from, period.to, (row) => totals.addRow(row, windowOf(row.header.interval, ring)));
   }
 }
 

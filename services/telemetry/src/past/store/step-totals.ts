@@ -12,6 +12,7 @@ import {
   whole,
   type Window,
 } from '../query/coverage.ts';
+import { endOfRange, type TimeRange } from '../query/query-time.ts';
 import { decodeValue, missingCode } from './value-code.ts';
 import type { PartialSlots } from './coverage-block.ts';
 import { type Entry, maximumCodeAt, meanCodeAt, minFirstRowMs, minuteMs, slotsPerFile } from './layout.ts';
@@ -19,12 +20,8 @@ import { coveredSecondsOf, type Row } from './open-interval.ts';
 
 export type Statistic = 'mean' | 'max';
 
-/** Equal steps. The start and the step are multiples of a minute. */
-export interface StepRange {
-  readonly fromMs: number;
-  readonly stepMs: number;
-  readonly steps: number;
-}
+/** All times are multiples of a minute. */
+export type StepRange = TimeRange;
 
 export interface StepValues {
   /** The mean or the maximum of the time in which the series existed. NaN stands for a step without a value. */
@@ -178,7 +175,7 @@ export class StepTotals {
     const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
     for (let step = 0; step < steps; step++) {
       const startMs = fromMs + step * stepMs;
-      const endMs = Math.min(startMs + stepMs, untilMs);
+      const endMs = Math.min(startMs + stepMs, untilMs, endOfRange(this.#range));
       const isBeforeNode = isFirstFile && startMs + stepMs <= beginsAtMs && startMs < untilMs;
       // The first row may also have the seconds of a short minute before its step.
       const sinceMs = Math.max(beginsAtMs, step === firstStep ? startMs - minFirstRowMs : startMs);
