@@ -36,7 +36,6 @@ export type * from './types.ts';
 export { selectMetrics } from './metric-selection.ts';
 export * from './person.ts';
 export { csvCell, csvMediaType } from './csv.ts';
-export * from './label-tag.ts';
 export * from './metric-combination.ts';
 export * from './series-text.ts';
 export * from './service-labels.ts';

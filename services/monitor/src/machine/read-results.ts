@@ -3,7 +3,7 @@
  * health. So each reader also reports here, and the feature `expectations` makes blind spots of the reports.
  */
 import type { GapReasonName } from '@starling/monitor/api';
-import { withoutAddresses } from './masked-addresses.ts';
+import { withoutAddresses } from '@starling/runtime/masking';
 import { ReadError } from '@starling/telemetry/machine';
 
 /** @param reason null if `what` has been read whole */

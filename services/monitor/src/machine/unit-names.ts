@@ -1,6 +1,6 @@
 /** Tells from its name what a systemd unit is for, and removes addresses from the name. */
 import { decodeContainer, decodeUnit, withProgramFirst } from '@starling/monitor/api';
-import { withoutAddresses } from './masked-addresses.ts';
+import { withoutAddresses } from '@starling/runtime/masking';
 
 /**
  * - `command`: one command under `systemd-run`, a health check of Podman, or a scope such as a login session.

@@ -1,6 +1,6 @@
 /**
  * The one gate through which foreign text enters a record, which every member and every chat can read. Foreign text is a
- * log line, an error page, the path of a file or a site (paths.ts), or a label of an application (labels.ts).
+ * log line, an error page, the path of a file or a site or a label of an application (`@starling/runtime/masking`).
  *
  * `quoteForeignText` works by an allow-list, in two steps. First, values are dropped by their place (values.ts). Then each
  * remaining word must be a plain word, an identifier, a code or a short number (words.ts). Where a value is likely, as
@@ -13,13 +13,12 @@
  * `STARLING_LOGS`, no log is read, and `keepCommonWords` reduces an error page to the words of the vocabulary.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { withoutAddresses } from '../machine/masked-addresses.ts';
-import { gap, introducesName, withoutValues } from './foreign-text/values.ts';
+import { gap, withoutAddresses } from '@starling/runtime/masking';
+import { introducesName, withoutValues } from './foreign-text/values.ts';
 import { isCommonWord } from './foreign-text/vocabulary.ts';
 import { isExceptionName, mayQuote, type Place } from './foreign-text/words.ts';
 
-export { quoteLabel } from './foreign-text/labels.ts';
-export { quoteFilePath, quoteSitePath } from './foreign-text/paths.ts';
+export { quoteFilePath, quoteSitePath } from '@starling/runtime/masking';
 export { withoutAddresses };
 
 export const maxQuotationBytes = 200;

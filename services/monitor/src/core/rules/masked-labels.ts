@@ -3,8 +3,6 @@
  * The tag is a hash of the label with a secret of the node. So a label keeps its series across restarts, different labels
  * never share a line of a chart, and no member can find a label by trying all addresses.
  */
-import { createHmac } from 'node:crypto';
-import { labelTagLength } from '@starling/contract';
 
 /**
  * The labels of a series hold under this key what the application wrote, without IP addresses. Only the node's own rules
@@ -14,10 +12,6 @@ export const writtenLabels: unique symbol = Symbol('written labels');
 
 type Labels = Readonly<Record<string, string>>;
 export type MaskedLabels = Labels & { readonly [writtenLabels]?: Labels };
-
-export function withTag(masked: string, written: string, secret: Uint8Array): string {
-  return `${masked} (${createHmac('sha256', secret).update(written).digest('hex').slice(0, labelTagLength)})`;
-}
 
 /** Returns undefined if no label is masked, or if the labels come from a stored file. */
 export function writtenLabelsOf(labels: MaskedLabels): Labels | undefined {

@@ -1,7 +1,7 @@
 /** Selects the series that a rule evaluates. */
 import { withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import { labelWithoutSecrets, quoteLabel } from '../../platform/foreign-text/labels.ts';
+import { labelWithoutSecrets, quoteLabel } from '@starling/runtime/masking';
 import { writtenLabelsOf } from './masked-labels.ts';
 import { selectingValuesOf } from '@starling/telemetry/records';
 import type { AttributeFilter, Rule } from './rules.ts';

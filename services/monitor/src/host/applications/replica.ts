@@ -1,6 +1,6 @@
 /** Reads the page of one container or pod, and turns its lines into samples. */
 import { metricId, type MetricDefinition } from '@starling/gossip';
-import { withoutAddresses } from '../../machine/masked-addresses.ts';
+import { withoutAddresses } from '@starling/runtime/masking';
 import type { Probes } from '../../platform/probes/probes.ts';
 import { type PrometheusSeries, type TextLimits, TextReader, UntypedCounters } from '@starling/telemetry/machine';
 import type { Sample } from './combined-series.ts';

@@ -1,7 +1,7 @@
 /** Gives the series of an application the names and labels under which every member can read them. */
 import { metricError, metricId, type MetricDefinition, reservedName } from '@starling/gossip';
-import { type MaskedLabels, withTag, writtenLabels } from '../../core/rules/masked-labels.ts';
-import { quoteLabel, withoutAddresses } from '../../platform/foreign-text.ts';
+import { type MaskedLabels, writtenLabels } from '../../core/rules/masked-labels.ts';
+import { quoteLabel, withoutAddresses, withTag } from '@starling/runtime/masking';
 import { defineMetric, type PrometheusSeries } from '@starling/telemetry/machine';
 
 /** The store of series has this much room for a name with its labels. */

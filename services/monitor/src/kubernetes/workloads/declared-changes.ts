@@ -2,7 +2,7 @@
  * Runs on the elected watchers: compares each workload, Service, Ingress and ConfigMap with its previous version, and reports
  * the changed fields together with the way back.
  */
-import { hasMaskedAddress } from '../../machine/masked-addresses.ts';
+import { hasMaskedAddress } from '@starling/runtime/masking';
 import {
   type ClusterWorkload,
   type Declaration,

@@ -2,7 +2,7 @@
  * Runs on the elected watchers: reports each NetworkPolicy that was created, edited or deleted. A report has no way back.
  * Policies add up, so deleting a policy may open a whole namespace, or may cut off the pods that the policy admits.
  */
-import { withoutAddresses } from '../../machine/masked-addresses.ts';
+import { withoutAddresses } from '@starling/runtime/masking';
 import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.ts';
 import {
   type ClusterNetworkPolicy,

@@ -1,7 +1,7 @@
 /** The ways back from a swapped link and from a container with another image. */
 import { posix } from 'node:path';
 import { listOf } from '@starling/contract';
-import { hasMaskedAddress } from '../../machine/masked-addresses.ts';
+import { hasMaskedAddress } from '@starling/runtime/masking';
 import { isContainerUnit, serviceNameOf } from '../../machine/unit-names.ts';
 import type { PlacedChange } from './change-types.ts';
 import type { GoodProbes } from './good-probes.ts';

@@ -2,11 +2,9 @@
  * Removes the values of a foreign text that are known by their place: statements, quoted input, objects, lists and the
  * paths of requests. Values may contain spaces and plain words, so they must go before the words are judged one by one.
  */
+import { gap } from '@starling/runtime/masking';
 import { httpStatusTexts } from '../probes/status-texts.ts';
 import { mayQuote } from './words.ts';
-
-/** Stands for whatever has been dropped. */
-export const gap = '***';
 
 /** The nouns after which a program names a part of its own code, schema or configuration. */
 const namingNouns = `column|relation|table|constraint|index|schema|database|sequence|type|extension|directive|variable

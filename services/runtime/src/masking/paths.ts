@@ -2,8 +2,8 @@
  * Masks the private parts of a path. A path is mostly names that people need, such as `/etc/redmine/database.yml`, so a
  * segment passes unless it looks like a key, a mail address or a visitor's text.
  */
-import { withoutAddresses } from '../../machine/masked-addresses.ts';
-import { gap } from './values.ts';
+import { withoutAddresses } from './addresses.ts';
+import { gap } from './gap.ts';
 
 const maxSegmentLength = 100;
 const homeFolder = /^\/(?:(?:var\/|usr\/|export\/)?home|Users|root|run\/user)(?=\/.)/;

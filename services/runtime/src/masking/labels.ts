@@ -2,9 +2,9 @@
  * Masks the private parts of a label of an application. People tell series apart by their labels, so a label passes whole
  * unless it has an IP address, a mail address, the credentials or the query of a URL, or a key in a path.
  */
-import { withoutAddresses } from '../../machine/masked-addresses.ts';
+import { withoutAddresses } from './addresses.ts';
 import { quoteSitePath } from './paths.ts';
-import { gap } from './values.ts';
+import { gap } from './gap.ts';
 
 const secretName =
   /(?:^|[._])(?:pass(?:word|wd|phrase)?|secret|token|(?:api|access|private)_?key|authorization|cookie)$/i;

@@ -1,0 +1,2 @@
+/** Stands for whatever has been dropped. */
+export const gap = '***';
