@@ -29,6 +29,8 @@ export interface Engine {
   isIdle(): boolean;
   /** The time until the next measurement. Not every measurement is published. */
   measurementIntervalMs(): number;
+  /** The pace at which Prometheus scrapes the network (PROTOCOL 8.21): 0 for the fastest pace, and null without a scrape. */
+  scrapePaceMs(): number | null;
   /** The current bundles of an origin, newest first; empty when it is unknown. A live view, valid until the next step. */
   bundlesOf(origin: NodeId): readonly StoredBundle[];
   /** The bundles to show to people: the result of `bundlesOf`, and the origin's live sample if it has one (PROTOCOL 8.17). */

@@ -9,6 +9,7 @@ import { compareViews, runDueTimers } from './due-timers.ts';
 import type { Engine, Wakeup } from './engine-interface.ts';
 import { type EngineStatistics, storeStatisticsOf } from './engine-statistics.ts';
 import type { NodeId } from './format/bytes.ts';
+import { protocolCapabilities } from './format/capabilities.ts';
 import { encodeFarewell } from './format/farewell.ts';
 import type { Input, Now, RememberedPeer } from './input.ts';
 import { dispatchMessage, onMessage } from './messages.ts';
@@ -66,6 +67,13 @@ class GossipEngine implements Engine {
 
   measurementIntervalMs(): number {
     return this.#parts.publisher.measurementIntervalMs;
+  }
+
+  scrapePaceMs(): number | null {
+    const { hasJoined, scrapePace } = this.#parts.context;
+    // A member that has not heard all others cannot rule out a scraped node.
+    if (!hasJoined) return 0;
+    return scrapePace.isNetworkScraped ? scrapePace.ofNetwork(protocolCapabilities.sparse) : null;
   }
 
   bundlesOf(origin: NodeId): readonly StoredBundle[] {

@@ -6,6 +6,7 @@ export { openRequestSource, type RequestSourceOptions } from './certificates/req
 export type { RevocationFilter } from './certificates/revoked.ts';
 export { certificateFile } from './certificates/saved-certificate.ts';
 export { type Clock, createRandom, systemClock, systemScheduler, timerDelays } from './clock.ts';
+export { zlibCompression } from './driver/zlib-compression.ts';
 export { exitCodes, StartError, withListenErrors } from './errors.ts';
 export { type Identity, openIdentity } from './identity/identity.ts';
 export { type Application, type MemberResources, readSeeds } from './local-member.ts';
@@ -13,6 +14,7 @@ export { createMember, type Member } from './member.ts';
 export { watchRetirementRequest } from './members/retirement.ts';
 export { loadCertificateCheck, type SecuredParts, securedParts } from './secured-parts.ts';
 export { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from './settings.ts';
+export type { SnapshotSource } from './snapshots/snapshot-publisher.ts';
 export { StateFile } from './storage/state-file.ts';
 export { probe, type ProbeOptions } from './transport/probes.ts';
 export type { ConnectionStatistics, TransportGauges } from './transport/transport.ts';

@@ -17,6 +17,7 @@ import {
   protocolCapabilities,
   type Random,
   type SeedList,
+  snapshotsCapability,
   type Address,
 } from '@starling/gossip';
 import {
@@ -310,7 +311,7 @@ function createMemberEngine(
     descriptor,
     understoodKinds: [kinds.trust, ...understoodKinds],
     kindRoles,
-    capabilities: [protocolCapabilities.asks],
+    capabilities: [protocolCapabilities.asks, snapshotsCapability],
     advertise,
     sampleIntervalMs,
     isIdleEnabled,

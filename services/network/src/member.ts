@@ -6,6 +6,8 @@ import type { Address, ConnectionId, Engine, Input, NodeId, RevokedIds, SeedList
 import type { LinkReading } from '@starling/runtime';
 import type { RevocationFilter } from './certificates/revoked.ts';
 import { type Application, LocalMember, type MemberResources } from './local-member.ts';
+import { NodeSnapshots } from './snapshots/node-snapshots.ts';
+import type { SnapshotSource } from './snapshots/snapshot-publisher.ts';
 import type { ConnectionStatistics, TransportGauges } from './transport/transport.ts';
 
 /** The inputs of the engine that an application may give. input.ts of the gossip explains each input. */
@@ -41,6 +43,8 @@ export type Command =
   | { readonly type: 'revocations-signed'; readonly revoked: RevokedIds }
   /** Replaces the signed seeds (PROTOCOL 6.12). */
   | { readonly type: 'seeds-signed'; readonly list: SeedList }
+  /** The machine has other series of its users than before, so a snapshot is due (PROTOCOL 8.25). */
+  | { readonly type: 'snapshot-wanted' }
   /** Asks a peer for an echo (PROTOCOL 2.7). */
   | { readonly type: 'echo-wanted'; readonly connection: ConnectionId };
 
@@ -96,16 +100,31 @@ export interface Connections {
 }
 
 /** Returns a member that has not started yet. @throws StartError */
-export function createMember(resources: MemberResources, application: Application): Member {
-  return memberOf(new LocalMember(resources, application));
+export function createMember(
+  resources: MemberResources,
+  application: Application,
+  userMetrics: SnapshotSource,
+): Member {
+  const local = new LocalMember(resources, {
+    ...application,
+    onEvent: (event, now) => {
+      application.onEvent(event, now);
+      snapshots.onEvent(event);
+    },
+  });
+  const snapshots: NodeSnapshots = new NodeSnapshots(resources, local, userMetrics);
+  return memberOf(local, snapshots);
 }
 
-export function memberOf(local: LocalMember): Member {
+export function memberOf(local: LocalMember, snapshots?: NodeSnapshots): Member {
   const { engine, driver, memory, revoked } = local;
   return {
     start: (onCertificatesChanged) => local.start(onCertificatesChanged),
-    stop: () => local.stop(),
-    submit: (command) => carryOut(command, local),
+    stop: async () => {
+      await snapshots?.finish();
+      await local.stop();
+    },
+    submit: (command) => (command.type === 'snapshot-wanted' ? snapshots?.request() : carryOut(command, local)),
     records: {
       shownBundlesOf: (id) => engine.shownBundlesOf(id),
       nodesWithout: (capability) => engine.nodesWithout(capability),
@@ -138,7 +157,7 @@ export function memberOf(local: LocalMember): Member {
   };
 }
 
-function carryOut(command: Command, local: LocalMember): void {
+function carryOut(command: Exclude<Command, { type: 'snapshot-wanted' }>, local: LocalMember): void {
   switch (command.type) {
     case 'members-dismissed':
       return local.memory.dismiss(command.nodes, command.areRunning, command.isUrgent);

@@ -128,11 +128,12 @@ async function startServices(
   const labels = await readNodeLabels(base);
   const prepared = await mode.prepare?.(base, stack);
 
-  // Telemetry measures the machine. The callback names the metrics on which a rule fires, which are published first.
+  // Telemetry measures the machine.
   const features = new RunningFeatures({ signOuts: signOutsFeature });
-  const measuring = startMeasuring({ ...base, ...prepared }, labels, features, unsaved, (): string[] =>
-    view.ownConditions().flatMap(({ metric }) => metric ?? []),
-  );
+  const measuring = startMeasuring({ ...base, ...prepared }, labels, features, unsaved, {
+    idsWithCondition: (): string[] => view.ownConditions().flatMap(({ metric }) => metric ?? []),
+    requestSnapshot: (): void => member.submit({ type: 'snapshot-wanted' }),
+  });
   stack.defer(() => measuring.stop());
 
   // Create the transport and the engine, whose events build the view. The features may cause events while they start,
@@ -144,6 +145,7 @@ async function startServices(
     certificates,
     labels: labels(),
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
+    userMetrics: measuring.snapshot,
     onMessageCounted: (event) => endpoint.metrics.onEvent(event),
     onEvent: (event, now) => {
       if (event.type === 'catch-up-changed') isCatchingUp = event.isActive;

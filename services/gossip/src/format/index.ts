@@ -41,6 +41,8 @@ export * from './series.ts';
 export * from './sample.ts';
 export * from './seed-list.ts';
 export * from './signature.ts';
+export * from './snapshot.ts';
+export * from './snapshot-metrics.ts';
 export * from './spiffe-id.ts';
 export * from './topics.ts';
 export * from './trace.ts';

@@ -3,6 +3,7 @@
  * `sparse` and `rests`, so that the other nodes publish every sample. If it announces a pace instead, such as
  * `scraped-30`, they publish one sample in that many seconds.
  */
+import { protocolCapabilities } from '../format/capabilities.ts';
 import { limits } from '../limits.ts';
 import type { AnnouncedCapabilities } from './capabilities.ts';
 import type { OriginTable } from './origins.ts';
@@ -34,6 +35,10 @@ export class ScrapePace {
   get names(): readonly string[] | null {
     if (this.ownMs === null) return null;
     return this.ownMs === 0 ? [] : [nameOf(this.ownMs)];
+  }
+
+  get isNetworkScraped(): boolean {
+    return this.ownMs !== null || this.#capabilities.nodesWithout(protocolCapabilities.sparse).length > 0;
   }
 
   onScraped(nowMs: number, scrapeIntervalMs: number): void {

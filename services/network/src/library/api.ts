@@ -154,13 +154,13 @@ export interface Network {
   readonly setLabels: (labels: Readonly<Record<string, string>>) => Promise<void>;
   /**
    * Publishes a number, which nodes show, store, serve to Prometheus and check with rules. The reader is called for each
-   * sample, at most about once a second. The name of a counter gets `_total`. A bad argument, a reader that throws or hangs,
-   * and a series beyond the limit go to `onError`. Returns the function that removes the metric.
+   * sample, about once a second. The name of a counter gets `_total`. A bad argument, a reader that throws or hangs,
+   * and a metric beyond the limit go to `onError`. Returns the function that removes the metric.
    */
   readonly metric: (name: string, options: MetricOptions, read: MetricReader) => () => void;
   /**
-   * Publishes the present and future metrics of a prom-client registry like `metric` does, except for the buckets of
-   * histograms. Returns the function that removes these metrics.
+   * Publishes the present and future metrics of a prom-client registry, with all their series and buckets. The registry is
+   * read about every 15 s, so a `collect` function must reset nothing. Returns the function that removes these metrics.
    */
   readonly metricsFrom: (registry: MetricRegistry) => () => void;
   /** Returns the members that this member knows, including itself. */

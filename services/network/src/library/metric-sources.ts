@@ -1,41 +1,55 @@
 /** Turns the arguments of `metric` and `metricsFrom` into sources of series. */
 import {
-  limits,
+  type FlatSeries,
   type MetricDefinition,
   metricError,
   type MetricType,
   reservedName,
+  snapshotLimits,
   unitOfName,
 } from '@starling/gossip';
 import type { MetricOptions, MetricReader, MetricRegistry } from './api.ts';
+import type { LabelMask } from './label-mask.ts';
 
 export type SeriesDefinition = Omit<MetricDefinition, 'exponent'>;
 
 export interface Series {
   readonly definition: SeriesDefinition;
+  readonly family: FlatSeries['family'];
   readonly value: number | undefined;
 }
 
 /** One reader of the program. A source that fails or hangs affects only its own series. */
 export interface MetricSource {
-  /** The name of the metric, for errors. */
+  /** The name of the metric, as a snapshot has it. */
   readonly name: string;
-  /** The series that exist before the first reading. */
-  readonly declared: readonly SeriesDefinition[];
+  /** True for a reader of `metric`, which each sample calls. A registry is read at the pace of a scrape. */
+  readonly isLive: boolean;
+  /** The series that exist before the first reading, without values. */
+  readonly declared: readonly Series[];
   readonly read: () => Promise<readonly Series[]>;
 }
 
 /** Returns the present sources. A source keeps its object for as long as the source exists. */
 export type SourceList = () => readonly MetricSource[];
 
-/** Returns why a series can never be published, or null. */
+const reservedNameText = "its name is reserved for Starling's own metrics";
+/** Each reading of these default metrics of prom-client resets them, and so takes their values from the program's own page. */
+const resetByReading = /nodejs_eventloop_lag_(?:\w+_)?seconds$/;
+
+/** Returns why a sample cannot have a series, or null. */
 export function seriesError(definition: SeriesDefinition): string | null {
-  if (reservedName.test(definition.name)) return "its name is reserved for Starling's own metrics";
+  if (reservedName.test(definition.name)) return reservedNameText;
   return metricError({ ...definition, exponent: 0 });
 }
 
 /** @throws TypeError or RangeError */
-export function sourceOfReader(name: string, options: MetricOptions, read: MetricReader): MetricSource {
+export function sourceOfReader(
+  name: string,
+  options: MetricOptions,
+  read: MetricReader,
+  mask: LabelMask,
+): MetricSource {
   const { type, unit, attributes = {} }: Partial<MetricOptions> = options ?? {};
   if (typeof name !== 'string') throw new TypeError('its name must be a string');
   if (type !== 'gauge' && type !== 'counter') throw new TypeError("its type must be 'gauge' or 'counter'");
@@ -43,10 +57,20 @@ export function sourceOfReader(name: string, options: MetricOptions, read: Metri
   if (typeof attributes !== 'object' || attributes === null || Symbol.iterator in attributes)
     throw new TypeError("its attributes must be a plain object, such as { queue: 'mail' }");
   if (typeof read !== 'function') throw new TypeError('its reader must be a function that returns a number');
-  const definition = defineSeries(type === 'counter' ? counterName(name) : name, type, attributes, unit);
-  const error = seriesError(definition);
+  const metricName = type === 'counter' ? counterName(name) : name;
+  const error = seriesError(defineSeries(metricName, type, attributes, (_, value) => value, unit));
   if (error !== null) throw new RangeError(error);
-  return { name, declared: [definition], read: async () => [{ definition, value: checkedValue(await read()) }] };
+  const definition = defineSeries(metricName, type, attributes, mask, unit);
+  const series = { definition, family: { name: metricName, type, unit: definition.unit }, value: undefined };
+  return {
+    name: metricName,
+    isLive: true,
+    declared: [series],
+    read: async () => {
+      const value = checkedValue(await read());
+      return [{ ...series, value: Number.isNaN(value) ? undefined : value }];
+    },
+  };
 }
 
 /** What the method `get` of a metric of prom-client returns. */
@@ -62,6 +86,7 @@ interface RegistryFamily {
 
 interface RegistryMetric {
   readonly name: string;
+  readonly type?: string;
   get(): RegistryFamily | Promise<RegistryFamily>;
 }
 
@@ -70,21 +95,26 @@ interface RegistryMetric {
  * `collect` function fails.
  * @throws TypeError
  */
-export function sourcesOfRegistry(registry: MetricRegistry): SourceList {
+export function sourcesOfRegistry(registry: MetricRegistry, mask: LabelMask): SourceList {
   if (typeof registry?.getMetricsAsArray !== 'function')
     throw new TypeError('it must be a Registry of prom-client, such as its export "register"');
+  if ('clusterMetrics' in registry || 'workerMetrics' in registry)
+    throw new TypeError(
+      "it aggregates the registries of workers, which only its own page can read. Pass a worker's registry to a member in that worker, or let a node scrape the page",
+    );
   const sources = new WeakMap<RegistryMetric, MetricSource>();
-  const sourceOf = (metric: RegistryMetric): MetricSource => {
-    const read = async (): Promise<Series[]> => seriesOfFamily(metric.name, await metric.get(), defaultsOf(registry));
-    const source = sources.get(metric) ?? { name: metric.name, declared: [], read };
-    sources.set(metric, source);
-    return source;
+  const openSource = (metric: RegistryMetric): MetricSource => {
+    const name = metric.type === 'counter' ? counterName(metric.name) : metric.name;
+    const read = async (): Promise<Series[]> => seriesOfFamily(name, await metric.get(), defaultsOf(registry), mask);
+    return { name, isLive: false, declared: [], read };
   };
   let listError: unknown;
-  const failedList: MetricSource = { name: '*', declared: [], read: () => Promise.reject(listError) };
+  const failedList: MetricSource = { name: '*', isLive: false, declared: [], read: () => Promise.reject(listError) };
   return () => {
     try {
-      return (registry.getMetricsAsArray() as readonly RegistryMetric[]).map(sourceOf);
+      return (registry.getMetricsAsArray() as readonly RegistryMetric[])
+        .filter(({ name }) => !resetByReading.test(name))
+        .map((metric) => sources.getOrInsertComputed(metric, openSource));
     } catch (error) {
       listError = error;
       return [failedList];
@@ -97,17 +127,18 @@ function defaultsOf(registry: MetricRegistry): object {
   return (registry as { readonly _defaultLabels?: object })._defaultLabels ?? {};
 }
 
-/** Leaves out the buckets of a histogram. A part of the buckets would mislead, and all of them would fill the gossip. */
-function seriesOfFamily(name: string, { type, values }: RegistryFamily, defaultLabels: object): Series[] {
-  // One series more than the limit is enough to report the excess.
-  const wanted = values.filter(({ metricName }) => metricName !== `${name}_bucket`).slice(0, limits.maxMetrics + 1);
-  return wanted.map(({ value, labels, metricName = name }) => {
-    const seriesType = type === 'counter' || metricName !== name ? 'counter' : 'gauge';
-    const seriesName = type === 'counter' ? counterName(name) : metricName;
-    return {
-      definition: defineSeries(seriesName, seriesType, { ...defaultLabels, ...labels }),
-      value: checkedValue(value),
-    };
+const familyTypes = ['counter', 'gauge', 'histogram', 'summary'] as const;
+
+/** @throws TypeError or RangeError */
+function seriesOfFamily(name: string, given: RegistryFamily, defaultLabels: object, mask: LabelMask): Series[] {
+  if (reservedName.test(name)) throw new RangeError(reservedNameText);
+  const family = { name, type: familyTypes.find((type) => type === given.type) ?? 'gauge' };
+  // With one series more than the limit, the snapshot leaves the whole metric out, and names it.
+  return given.values.slice(0, snapshotLimits.series + 1).map(({ value, labels, metricName = name }) => {
+    const type = family.type === 'counter' || metricName !== name ? 'counter' : 'gauge';
+    const seriesName = family.type === 'counter' ? name : metricName;
+    const definition = defineSeries(seriesName, type, { ...defaultLabels, ...labels }, mask);
+    return { definition, family, value: checkedValue(value) };
   });
 }
 
@@ -116,16 +147,22 @@ function counterName(name: string): string {
   return /^[\w:]+$/.test(name) && !name.endsWith('_total') ? `${name}_total` : name;
 }
 
-function defineSeries(name: string, type: MetricType, labels: object, unit = unitOfName(name)): SeriesDefinition {
+function defineSeries(
+  name: string,
+  type: MetricType,
+  labels: object,
+  mask: LabelMask,
+  unit = unitOfName(name),
+): SeriesDefinition {
   const pairs = Object.entries(labels).filter(([, value]) => value !== undefined && value !== null);
   // Two values that differ only in halves of surrogate pairs would arrive as one series, which makes the descriptor unreadable.
-  const attributes = Object.fromEntries(pairs.map(([key, value]) => [key, String(value).toWellFormed()]));
+  const attributes = Object.fromEntries(pairs.map(([key, value]) => [key, mask(key, String(value).toWellFormed())]));
   return { name, attributes, unit: unit.toWellFormed(), type };
 }
 
 /** @throws TypeError */
 function checkedValue(value: unknown): number | undefined {
-  if (value === undefined || value === null || Number.isNaN(value)) return undefined;
+  if (value === undefined || value === null) return undefined;
   if (typeof value !== 'number')
     throw new TypeError(`the value must be a number, but it is of the type ${typeof value}`);
   return value;

@@ -1,9 +1,10 @@
-import { descriptorError, metricId } from '@starling/gossip';
+import { descriptorError, flatSeriesOf, metricId } from '@starling/gossip';
 import * as successor from '@prometheus-io/client';
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
+import { AggregatorRegistry, collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
+import { labelMaskOf } from './label-mask.ts';
 import { OwnMetrics } from './own-metrics.ts';
 
 const identity = { name: 'shop', version: '1', labels: {} };
@@ -13,11 +14,12 @@ function openMetrics() {
   const time = new VirtualTime();
   const errors: string[] = [];
   const onError = (error: Error): void => void errors.push(error.message);
-  const metrics = new OwnMetrics({ clock: time, scheduler: time.scheduler, onError, onChanged: () => undefined });
+  const mask = labelMaskOf({ sign: () => new Uint8Array(64) });
+  const metrics = new OwnMetrics({ clock: time, scheduler: time.scheduler, mask, onError, onChanged: () => undefined });
   /** Lets time pass, and returns the values of the next sample by the ids of their series. */
   const sample = async (afterMs = 1_000): Promise<Record<string, number | undefined>> => {
     await time.advance(afterMs);
-    const reading = metrics.read();
+    const reading = metrics.readLive();
     await setImmediate();
     await time.advance(50);
     await reading;
@@ -25,7 +27,17 @@ function openMetrics() {
     expect(descriptorError({ ...identity, metrics: definitions, slowMetrics: [] })).toBeNull();
     return Object.fromEntries(definitions.map((metric, i) => [metricId(metric), values[i]]));
   };
-  return { metrics, errors, sample };
+  /** Returns the values of a snapshot by the ids of their series, and the metrics that it could not read. */
+  const snapshot = async () => {
+    const reading = metrics.read();
+    await setImmediate();
+    await time.advance(1_000);
+    const { metrics: all = [], unread = [] } = (await reading) ?? {};
+    const series = all.flatMap((metric) => [...flatSeriesOf(metric)]);
+    const values = series.map(({ name, labels, value }) => [metricId({ name, attributes: labels }), value] as const);
+    return { values: Object.fromEntries(values), unread };
+  };
+  return { metrics, errors, sample, snapshot };
 }
 
 it('a metric gets its usual name, its unit and the precision of its value, until it is removed', async () => {
@@ -49,7 +61,6 @@ it.each<[unknown[], string]>([
   [['queue', gauge, 1], 'its reader must be a function'],
   [['queue', { ...gauge, attributes: { name: 'a\n' } }, () => 1], 'contains a control character'],
   [['queue', gauge, () => '1'], 'the value must be a number, but it is of the type string'],
-  [['queue', gauge, () => 1e30], '1e+30 is too large'],
   [
     ['queue', gauge, (): unknown => JSON.parse('')],
     '"queue" has no value, because its reader has failed: Unexpected end',
@@ -57,11 +68,13 @@ it.each<[unknown[], string]>([
   [['queue', gauge, (): unknown => Promise.reject(Object.create(null))], 'its reader has failed'],
   [['good', gauge, () => 2], 'The series good cannot be published: it was added twice.'],
 ])('a bad metric is reported once, and harms no other metric (%#)', async (args, message) => {
-  const { metrics, errors, sample } = openMetrics();
+  const { metrics, errors, sample, snapshot } = openMetrics();
   metrics.add('good', gauge, () => 1);
   metrics.add(...(args as Parameters<OwnMetrics['add']>));
   await sample();
+  expect((await snapshot()).values).toEqual({ good: 1 });
   expect(await sample(20_000)).toEqual({ good: 1 });
+  await snapshot();
   expect(errors).toEqual([expect.stringContaining(message)]);
 });
 
@@ -81,69 +94,94 @@ it('a hanging reader delays no sample, loses its value after 10 s, and is then c
   );
 });
 
-it('a registry gives its default metrics, its counters and the sums of its histograms', async () => {
-  const { metrics, errors, sample } = openMetrics();
-  const register = new Registry();
+it.each([
+  ['prom-client', { Registry, Counter, Histogram, Summary }],
+  ['@prometheus-io/client', successor as never],
+])('a snapshot has every series of a registry of %s, and a sample has no bucket', async (_, client) => {
+  const { metrics, errors, sample, snapshot } = openMetrics();
+  const register = new client.Registry();
   const common = { help: 'Help', registers: [register] };
   register.setDefaultLabels({ app: 'shop' });
-  collectDefaultMetrics({ register });
   metrics.addRegistry(register);
-  new Counter({ ...common, name: 'requests_total', labelNames: ['status'] }).inc({ status: 200 }, 3);
-  new Histogram({ ...common, name: 'request_seconds' }).observe(0.25);
-  new Summary({ ...common, name: 'size_bytes', percentiles: [0.5] }).observe(9);
-  const values = await sample();
-  expect(values).toMatchObject({
-    'process_resident_memory_bytes{app="shop"}': expect.any(Number),
-    'requests_total{app="shop",status="200"}': 3,
+  new client.Counter({ ...common, name: 'requests_total', labelNames: ['status'] }).inc({ status: 200 }, 1e30);
+  new client.Histogram({ ...common, name: 'request_seconds', buckets: [0.1, 1] }).observe(0.25);
+  new client.Summary({ ...common, name: 'size_bytes', percentiles: [0.5] }).observe(9);
+  expect((await snapshot()).values).toEqual({
+    'requests_total{app="shop",status="200"}': 1e30,
+    'request_seconds_bucket{app="shop",le="0.1"}': 0,
+    'request_seconds_bucket{app="shop",le="1"}': 1,
+    'request_seconds_bucket{app="shop",le="+Inf"}': 1,
     'request_seconds_sum{app="shop"}': 0.25,
     'request_seconds_count{app="shop"}': 1,
     'size_bytes{app="shop",quantile="0.5"}': 9,
+    'size_bytes_sum{app="shop"}': 9,
+    'size_bytes_count{app="shop"}': 1,
   });
-  expect([Object.keys(values).filter((id) => id.includes('_bucket')), errors]).toEqual([[], []]);
+  const excerpt = await sample();
+  expect(excerpt).toMatchObject({ 'request_seconds_count{app="shop"}': 1 });
+  expect([Object.keys(excerpt).filter((id) => id.includes('_bucket')), errors]).toEqual([[], []]);
 });
 
-it('a registry of @prometheus-io/client, the successor of prom-client, is published with its default labels', async () => {
-  const { metrics, errors, sample } = openMetrics();
-  const register = new successor.Registry();
-  const common = { help: 'Help', registers: [register] };
-  register.setDefaultLabels({ app: 'shop' });
+it('the default metrics that a reading resets are not read', async () => {
+  const { metrics, errors, snapshot } = openMetrics();
+  const register = new Registry();
+  collectDefaultMetrics({ register, prefix: 'shop_' });
+  const collect = vi.spyOn(register.getSingleMetric('shop_nodejs_eventloop_lag_seconds')!, 'get');
   metrics.addRegistry(register);
-  new successor.Counter({ ...common, name: 'requests_total', labelNames: ['status'] }).inc({ status: 200 }, 3);
-  new successor.Histogram({ ...common, name: 'request_seconds' }).observe(0.25);
-  expect(await sample()).toEqual({
-    'requests_total{app="shop",status="200"}': 3,
-    'request_seconds_sum{app="shop"}': 0.25,
-    'request_seconds_count{app="shop"}': 1,
-  });
-  expect(errors).toEqual([]);
+  const ids = Object.keys((await snapshot()).values);
+  expect(ids).toContain('shop_process_resident_memory_bytes');
+  expect([ids.filter((id) => id.includes('eventloop_lag')), collect.mock.calls, errors]).toEqual([[], [], []]);
 });
 
-it('a metric of a registry that fails or has too many series harms no other metric', async () => {
-  const { metrics, errors, sample } = openMetrics();
+it('a registry is read at the pace of a scrape, while each sample calls the reader of a metric', async () => {
+  const { metrics, sample } = openMetrics();
+  const registry = new Registry();
+  const calls = { collect: 0, read: 0 };
+  void new Gauge({ name: 'rows', help: 'Help', registers: [registry], collect: () => void calls.collect++ });
+  metrics.addRegistry(registry);
+  metrics.add('queue', gauge, () => ++calls.read);
+  for (let second = 0; second < 60; second++) await sample(950);
+  expect(calls).toEqual({ collect: 4, read: 60 });
+});
+
+it('a failing metric is named as unread, and many series are no fault', async () => {
+  const { metrics, errors, sample, snapshot } = openMetrics();
   const registry = new Registry();
   const common = { help: 'Help', labelNames: ['id'], registers: [registry] };
   const sessions = new Gauge({ ...common, name: 'sessions' });
-  const queues = new Gauge({ ...common, name: 'queue' });
-  void new Gauge({ ...common, name: 'broken', collect: () => JSON.parse('') });
+  new Gauge({ ...common, name: 'queue' }).set({ id: 'mail' }, 4);
+  void new Counter({ ...common, name: 'broken', collect: () => JSON.parse('') });
   for (let id = 0; id < 1_000; id++) sessions.set({ id }, 1);
-  queues.set({ id: 'mail' }, 4);
   metrics.addRegistry(registry);
-  expect(Object.keys(await sample())).toHaveLength(128);
-  queues.reset();
-  queues.set({ id: 'print' }, 5);
-  expect(Object.entries(await sample()).at(-1)).toEqual(['queue{id="mail"}', undefined]);
-  expect(Object.entries(await sample(10_000)).at(-1)).toEqual(['queue{id="print"}', 5]);
-  expect(errors).toEqual([
-    expect.stringContaining('"broken" has no value'),
-    'The series sessions{id="127"} and any later series of that metric are left out, because a member publishes at most 128 series.',
-  ]);
+  const { values, unread } = await snapshot();
+  expect([Object.keys(values).length, unread]).toEqual([1_001, ['broken_total']]);
+  const excerpt = await sample();
+  expect([Object.keys(excerpt).length, excerpt['queue{id="mail"}']]).toEqual([128, 4]);
+  expect(errors).toEqual([expect.stringContaining('"broken_total" has no value')]);
 });
 
-it('series with long labels are left out when the descriptor is full', async () => {
-  const { metrics, errors, sample } = openMetrics();
-  for (let i = 0; i < 60; i++) metrics.add('pages', { ...gauge, attributes: { url: String(i).padEnd(190) } }, () => i);
-  expect(Object.keys(await sample()).length).toBeGreaterThan(35);
-  expect(errors).toEqual([expect.stringContaining('must fit into 8192 bytes')]);
+it('secrets and mail addresses in labels are masked, and different labels stay different series', async () => {
+  const { metrics, sample, snapshot } = openMetrics();
+  const registry = new Registry();
+  const logins = new Counter({ name: 'logins_total', help: 'Help', labelNames: ['user'], registers: [registry] });
+  for (const user of ['greta@example.com', 'hugo@example.com']) logins.inc({ user });
+  metrics.addRegistry(registry);
+  metrics.add('pool', { ...gauge, attributes: { url: 'postgres://app:hunter2@db/shop' } }, () => 1);
+  for (const values of [(await snapshot()).values, await sample()])
+    expect(Object.keys(values).map((id) => id.replace(/\([\da-f]{8}\)/, '(TAG)'))).toEqual([
+      'logins_total{user="*** (TAG)"}',
+      'logins_total{user="*** (TAG)"}',
+      'pool{url="postgres://***@db/shop (TAG)"}',
+    ]);
+});
+
+it('the registry that aggregates the workers of a cluster is refused with the reason', () => {
+  const { metrics, errors } = openMetrics();
+  metrics.addRegistry(new AggregatorRegistry());
+  expect([metrics.hasSources, errors]).toEqual([
+    false,
+    [expect.stringContaining('aggregates the registries of workers')],
+  ]);
 });
 
 it('an argument that is no registry is reported', () => {

@@ -1,66 +1,55 @@
 /**
- * The numbers that this program publishes. Each sample calls the program's readers (source-poller.ts), and carries their
- * values like the values of a machine. A fault of one metric goes to `onError` once, and affects no other metric.
+ * The numbers that this program publishes. A snapshot has all series, and a sample has an excerpt (sample-excerpt.ts). Each
+ * sample calls the readers of `metric`, but a registry is read only about as often as Prometheus would scrape it. A fault of
+ * one metric goes to `onError` once, and affects no other metric.
  */
 import {
-  chooseExponent,
-  countFitting,
-  type Descriptor,
-  fitsSample,
-  limits,
-  type MetricDefinition,
+  type GivenSeries,
   metricId,
-  sampleValuesOf,
+  metricsOfSeries,
+  sizeOfMetrics,
+  snapshotLimits,
+  type SnapshotMetric,
+  topicLimits,
+  unitOfName,
 } from '@starling/gossip';
-import { type Scheduler, withDeadline } from '@starling/runtime';
+import { type Scheduler, type Task, withDeadline } from '@starling/runtime';
 import type { Clock } from '../clock.ts';
+import { snapshotPace } from '../snapshots/pace.ts';
+import type { SnapshotContent, SnapshotSource } from '../snapshots/snapshot-publisher.ts';
 import type { MetricOptions, MetricReader, MetricRegistry } from './api.ts';
-import {
-  type MetricSource,
-  seriesError,
-  type SourceList,
-  sourceOfReader,
-  sourcesOfRegistry,
-} from './metric-sources.ts';
+import type { LabelMask } from './label-mask.ts';
+import { type MetricSource, type SourceList, sourceOfReader, sourcesOfRegistry } from './metric-sources.ts';
+import { type Measurement, type MemberIdentity, SampleExcerpt } from './sample-excerpt.ts';
 import { deadlineMs, describeThrown, SourcePoller } from './source-poller.ts';
 
 export interface OwnMetricsOptions {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
+  readonly mask: LabelMask;
   readonly onError: (error: Error) => void;
   /** Called when the program has added or removed a metric or a registry. */
   readonly onChanged: () => void;
 }
 
-export interface Measurement {
-  readonly metrics: readonly MetricDefinition[];
-  readonly values: readonly (number | undefined)[];
-}
-
-interface Reading {
-  readonly metric: MetricDefinition;
-  readonly value: number | undefined;
-  readonly source: MetricSource;
-  /** The position among the series of its source. */
-  readonly position: number;
-}
-
-/** The errors of one measurement, each under a key that stays the same while its fault lasts. */
+/** Errors by a key that stays the same while the fault lasts. */
 type Faults = Map<string, Error>;
+type FaultKind = 'readers' | 'duplicates' | 'room';
 
 /** A sample is this member's heartbeat, so it waits only this long. The value of a slower reader joins the next sample. */
-const readWaitMs = 50;
-/** A new descriptor has up to 8 kB and goes to every member, so series that come and go change it at most this often. */
-const selectionIntervalMs = 10_000;
+const sampleWaitMs = 50;
+/** The value of a slower reader joins the next snapshot. */
+const snapshotWaitMs = 1_000;
+/** A little longer than the shortest pace of snapshots, whose readings then suffice for the samples too. */
+const registryIntervalMs = snapshotPace.shortestMs + 1_000;
 
-export class OwnMetrics {
+export class OwnMetrics implements SnapshotSource {
   readonly #options: OwnMetricsOptions;
   readonly #lists = new Set<SourceList>();
+  readonly #excerpt = new SampleExcerpt();
   #pollers = new Map<MetricSource, SourcePoller>();
-  #published: readonly MetricDefinition[] = [];
-  /** What the last selection was made from, and which series it has left out. */
-  #selection = { seriesKey: '', identityKey: '', atMs: Number.NEGATIVE_INFINITY, faults: new Map() as Faults };
-  #reportedFaults: Faults = new Map();
+  #nextReading: Task | undefined;
+  readonly #reported = new Map<FaultKind, Faults>();
 
   constructor(options: OwnMetricsOptions) {
     this.#options = options;
@@ -73,52 +62,71 @@ export class OwnMetrics {
   /** Returns the function that removes the metric. */
   add(name: string, options: MetricOptions, read: MetricReader): () => void {
     return this.#register(`The metric "${String(name)}"`, () => {
-      const sources = [sourceOfReader(name, options, read)];
+      const sources = [sourceOfReader(name, options, read, this.#options.mask)];
       return () => sources;
     });
   }
 
   /** Returns the function that removes the metrics of the registry. */
   addRegistry(registry: MetricRegistry): () => void {
-    return this.#register('The argument of metricsFrom', () => sourcesOfRegistry(registry));
-  }
-
-  /** Calls the readers, and resolves when they have answered, or after a short wait. */
-  async read(): Promise<void> {
-    const { clock, scheduler } = this.#options;
-    const nowMs = clock.now().monotonicMs;
-    const polls = [...this.#updatePollers()].map((poller) => poller.poll(nowMs));
-    await withDeadline(scheduler, readWaitMs, Promise.all(polls));
-  }
-
-  /** Like `read`, but for a unit test: waits for slow readers, and lets the next measurement have every new series. */
-  async readAfresh(): Promise<void> {
-    const { clock, scheduler } = this.#options;
-    const nowMs = clock.now().monotonicMs;
-    const polls = [...this.#updatePollers()].map((poller) => poller.pollAfresh(nowMs));
-    await withDeadline(scheduler, deadlineMs, Promise.all(polls));
-    this.#selection.atMs = Number.NEGATIVE_INFINITY;
-  }
-
-  /** Returns the newest values, with as many series as fit into a descriptor beside the name and the labels. */
-  measure(identity: Pick<Descriptor, 'name' | 'version' | 'labels'>): Measurement {
-    const faults: Faults = new Map();
-    const readings = this.#readings(faults);
-    this.#select(identity, [...readings.values()]);
-    // A new exponent cannot wait for the next selection, and takes no more room than the previous exponent.
-    const metrics = this.#published.map((metric) => {
-      const { exponent } = readings.get(metricId(metric))?.metric ?? metric;
-      return exponent === metric.exponent ? metric : { ...metric, exponent };
+    const { scheduler, mask } = this.#options;
+    return this.#register('The argument of metricsFrom', () => {
+      const list = sourcesOfRegistry(registry, mask);
+      this.#nextReading ??= scheduler.after(sampleWaitMs, () => this.#readRegistries());
+      return list;
     });
-    this.#published = metrics;
-    this.#report(new Map([...faults, ...this.#selection.faults]));
-    return { metrics, values: sampleValuesOf(metrics, [...readings.values()]) };
+  }
+
+  /** Calls the readers of `metric`, and resolves when they have answered, or after a short wait. */
+  readLive(): Promise<void> {
+    return this.#poll(({ isLive }) => isLive, sampleWaitMs);
+  }
+
+  /** Calls all readers for a snapshot. */
+  async read(): Promise<SnapshotContent | null> {
+    if (!this.hasSources) return null;
+    await Promise.all([this.#readRegistries(), this.#poll(({ isLive }) => isLive, snapshotWaitMs)]);
+    const unread = this.#pollers.values().filter(({ isWhole }) => !isWhole);
+    return {
+      metrics: metricsOfSeries(this.#wholeSeries().values(), unitOfName),
+      unread: [...new Set(unread.map(({ source }) => source.name))],
+    };
+  }
+
+  /** Waits for slow readers too, as a unit test needs. Returns the values by the ids of their series. */
+  async readAfresh(): Promise<Record<string, number>> {
+    const { clock, scheduler } = this.#options;
+    const nowMs = clock.now().monotonicMs;
+    const polls = this.#updatePollers().map((poller) => poller.pollAfresh(nowMs));
+    await withDeadline(scheduler, deadlineMs, Promise.all(polls));
+    this.#reportReaders();
+    return Object.fromEntries(Array.from(this.#wholeSeries(), ([id, { value }]) => [id, value]));
+  }
+
+  /** Returns the excerpt for a sample. */
+  measure(identity: MemberIdentity): Measurement {
+    const sources = this.#updatePollers().map(({ series }) => series);
+    this.#reportReaders();
+    return this.#excerpt.measure(identity, sources, this.#options.clock.now().monotonicMs);
+  }
+
+  onOmitted(metrics: readonly SnapshotMetric[], roomBytes: number): void {
+    const limit =
+      roomBytes === 0
+        ? `the program uses all ${topicLimits.topics} topics, and its metrics need one of them`
+        : `all metrics together must fit into ${snapshotLimits.series} series and ${roomBytes} compressed bytes`;
+    const errorOf = (metric: SnapshotMetric): Error => {
+      const { series } = sizeOfMetrics([metric]);
+      const count = series > snapshotLimits.series ? `more than ${snapshotLimits.series}` : series;
+      return new Error(`The metric "${metric.name}" is left out with its ${count} series, because ${limit}.`);
+    };
+    this.#report('room', new Map(metrics.map((metric) => [metric.name, errorOf(metric)])));
   }
 
   #register(subject: string, open: () => SourceList): () => void {
     const { onError, onChanged } = this.#options;
     const noteChange = (): void => {
-      this.#selection.atMs = Number.NEGATIVE_INFINITY;
+      this.#excerpt.allowSelection();
       onChanged();
     };
     try {
@@ -132,72 +140,51 @@ export class OwnMetrics {
     }
   }
 
-  #updatePollers(): Iterable<SourcePoller> {
+  #readRegistries(): Promise<void> {
+    const hasRegistry = this.#updatePollers().some(({ source }) => !source.isLive);
+    this.#nextReading?.cancel();
+    this.#nextReading = hasRegistry
+      ? this.#options.scheduler.after(registryIntervalMs, () => this.#readRegistries())
+      : undefined;
+    return this.#poll(({ isLive }) => !isLive, snapshotWaitMs);
+  }
+
+  async #poll(isWanted: (source: MetricSource) => boolean, waitMs: number): Promise<void> {
+    const { clock, scheduler } = this.#options;
+    const nowMs = clock.now().monotonicMs;
+    const polls = this.#updatePollers().flatMap((poller) => (isWanted(poller.source) ? poller.poll(nowMs) : []));
+    await withDeadline(scheduler, waitMs, Promise.all(polls));
+  }
+
+  #updatePollers(): SourcePoller[] {
     const sources = [...this.#lists].flatMap((list) => list());
     this.#pollers = new Map(sources.map((source) => [source, this.#pollers.get(source) ?? new SourcePoller(source)]));
-    return this.#pollers.values();
+    return [...this.#pollers.values()];
   }
 
-  /** Returns the valid series by their ids. */
-  #readings(faults: Faults): Map<string, Reading> {
-    const previous = new Map(this.#published.map((metric) => [metricId(metric), metric]));
-    const readings = new Map<string, Reading>();
-    for (const { source, series, error } of this.#updatePollers()) {
-      if (error !== null) faults.set(`reader ${source.name}`, error);
-      for (const [position, { definition, value }] of series.entries()) {
-        const id = metricId(definition);
-        const obstacle = readings.has(id) ? 'it was added twice' : seriesError(definition);
-        if (obstacle !== null) {
-          faults.set(`series ${source.name}`, new Error(`The series ${id} cannot be published: ${obstacle}.`));
-          continue;
-        }
-        const exponent = chooseExponent(value ?? Number.NaN, previous.get(id)?.exponent);
-        const fits = value === undefined || fitsSample(value, exponent);
-        if (!fits) {
-          const message = `The series ${id} has no value, because ${value} is too large or too close to zero.`;
-          faults.set(`value ${source.name}`, new Error(message));
-        }
-        readings.set(id, { metric: { ...definition, exponent }, value: fits ? value : undefined, source, position });
-      }
-    }
-    return readings;
-  }
-
-  /** Chooses the published series. The sources take turns, so only the metrics with the most series lose series. */
-  #select(identity: Pick<Descriptor, 'name' | 'version' | 'labels'>, readings: readonly Reading[]): void {
-    const nowMs = this.#options.clock.now().monotonicMs;
-    const last = this.#selection;
-    const identityKey = JSON.stringify(identity.labels);
-    const keyOf = ({ metric }: Reading): string => `${metricId(metric)} ${metric.type} ${metric.unit}`;
-    const seriesKey = readings.map(keyOf).join('\n');
-    const isDue = seriesKey !== last.seriesKey && nowMs - last.atMs >= selectionIntervalMs;
-    if (!isDue && identityKey === last.identityKey) return;
-    const inTurns = [...readings].sort((a, b) => a.position - b.position);
-    const candidates = inTurns.slice(0, limits.maxMetrics).map(({ metric }) => metric);
-    const { count, error } = countFitting(candidates, (metrics) => ({ ...identity, metrics, slowMetrics: [] }));
-    const kept = new Set(candidates.slice(0, count));
-    this.#published = readings.map(({ metric }) => metric).filter((metric) => kept.has(metric));
-    const limit =
-      error === null
-        ? `a member publishes at most ${limits.maxMetrics} series`
-        : `the names and labels of a member and its series must fit into ${limits.maxDescriptorBytes} bytes`;
+  /** Returns each series that has a value, by its id. */
+  #wholeSeries(): Map<string, GivenSeries> {
+    const whole = new Map<string, GivenSeries>();
     const faults: Faults = new Map();
-    for (const { metric, source } of inTurns.slice(count).reverse()) {
-      const message = `The series ${metricId(metric)} and any later series of that metric are left out, because ${limit}.`;
-      faults.set(`room ${source.name}`, new Error(message));
-    }
-    this.#selection = { seriesKey, identityKey, atMs: nowMs, faults };
+    for (const { source, series } of this.#updatePollers())
+      for (const { definition, family, value } of series) {
+        const id = metricId(definition);
+        if (whole.has(id))
+          faults.set(source.name, new Error(`The series ${id} cannot be published: it was added twice.`));
+        else if (value !== undefined)
+          whole.set(id, { name: definition.name, labels: definition.attributes, value, family });
+      }
+    this.#report('duplicates', faults);
+    return whole;
   }
 
-  #report(faults: Faults): void {
-    for (const [key, error] of faults) if (!this.#reportedFaults.has(key)) this.#options.onError(error);
-    this.#reportedFaults = faults;
+  #reportReaders(): void {
+    const failed = [...this.#pollers.values()].flatMap(({ source, error }) => (error ? { source, error } : []));
+    this.#report('readers', new Map(failed.map(({ source, error }) => [source.name, error])));
   }
-}
 
-/** Returns the values by the ids of their series. A series without a value is left out. */
-export function valuesBySeries({ metrics, values }: Measurement): Record<string, number> {
-  return Object.fromEntries(
-    metrics.flatMap((metric, index) => (values[index] === undefined ? [] : [[metricId(metric), values[index]]])),
-  );
+  #report(kind: FaultKind, faults: Faults): void {
+    for (const [key, error] of faults) if (this.#reported.get(kind)?.has(key) !== true) this.#options.onError(error);
+    this.#reported.set(kind, faults);
+  }
 }

@@ -1,6 +1,8 @@
 import {
   currentTopics,
   decodeTopics,
+  limits,
+  snapshotLimits,
   submissionLimits,
   topicChangesKind,
   topicLimits,
@@ -144,4 +146,19 @@ it('an empty value frees the place of its topic, and stays in the record until t
   send();
   const sizes = decodeTopics(records.get(topicsKind)!)!.map(({ topic, value }) => `${topic}:${value.length}`);
   expect(sizes).toEqual(['lasting:1', ...Array.from({ length: 31 }, (_, index) => `job-${69 + index}:0`)]);
+});
+
+it('a snapshot takes the room that the values leave, and yields to them up to their last topic and byte', () => {
+  const { topics, records, send } = openTopics();
+  expect(topics.snapshotRoomBytes).toBe(snapshotLimits.bytes);
+  const countsOfTopics = Array.from({ length: topicLimits.topics }, (_, index) => {
+    topics.setSnapshot(new Uint8Array(topics.snapshotRoomBytes));
+    topics.set(String(index).padEnd(64), new Uint8Array(topicLimits.totalValueBytes / topicLimits.topics));
+    send();
+    topics.setSnapshot(new Uint8Array(topics.snapshotRoomBytes));
+    topics.repeatAll();
+    expect(send()).toBeLessThan(limits.maxBundleBytes - 256);
+    return decodeTopics(records.get(topicsKind)!)?.length;
+  });
+  expect([countsOfTopics[0], ...countsOfTopics.slice(-2), topics.snapshotRoomBytes]).toEqual([3, 32, 32, 0]);
 });

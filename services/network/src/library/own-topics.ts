@@ -8,12 +8,20 @@ import {
   encodeTopics,
   encodeUtf8,
   type Input,
+  limits,
+  snapshotLimits,
+  snapshotTopics,
   topicChangesKind,
   topicLimits,
   topicsKind,
   type TopicValue,
 } from '@starling/gossip';
 import type { Source } from './sender.ts';
+
+/** What a bundle leaves for the topics, beside its header, its signature and its empty changes. */
+const recordBytes = limits.maxBundleBytes - 512;
+/** The most bytes that a topic needs for its version and its two lengths. */
+const topicOverheadBytes = 12;
 
 export class OwnTopics implements Source {
   readonly #values = new Map<string, TopicValue>();
@@ -36,6 +44,38 @@ export class OwnTopics implements Source {
     checkTopic(topic);
     checkValue(topic, value, topicLimits.valueBytes);
     this.#checkRoom(topic, value);
+    this.#displaceSnapshot(topic, value);
+    this.#store(topic, value);
+  }
+
+  /** The bytes that a snapshot may have beside the program's own values (PROTOCOL 4.31). */
+  get snapshotRoomBytes(): number {
+    return snapshotRoomBeside(this.#ownValues());
+  }
+
+  /** @param bytes at most `snapshotRoomBytes` */
+  setSnapshot(bytes: Uint8Array): void {
+    const { valueBytes } = topicLimits;
+    for (const [index, topic] of snapshotTopics.entries()) {
+      const part = bytes.subarray(index * valueBytes, (index + 1) * valueBytes);
+      if (part.length > 0 || (this.#values.get(topic)?.value.length ?? 0) > 0) this.#store(topic, part);
+    }
+  }
+
+  #ownValues(): TopicValue[] {
+    return [...this.#values.values()].filter(({ topic }) => !snapshotTopics.includes(topic));
+  }
+
+  /** The program's values come first. Nodes keep their copy of a displaced snapshot, and the next snapshot is smaller. */
+  #displaceSnapshot(topic: string, value: Uint8Array): void {
+    const bytes = snapshotTopics.reduce((sum, name) => sum + (this.#values.get(name)?.value.length ?? 0), 0);
+    const others = this.#ownValues().filter((other) => other.topic !== topic);
+    if (value.length === 0 || bytes <= snapshotRoomBeside([...others, { topic, value }])) return;
+    for (const name of snapshotTopics) this.#values.delete(name);
+    this.#baseVersion = 0;
+  }
+
+  #store(topic: string, value: Uint8Array): void {
     if (this.#values.has(topic)) this.#hasChangedValue = true;
     else if (value.length === 0) return;
     else this.#makeRoom();
@@ -89,7 +129,7 @@ export class OwnTopics implements Source {
 
   #checkRoom(topic: string, value: Uint8Array): void {
     const { topics, totalValueBytes } = topicLimits;
-    const others = [...this.#values.values()].filter((other) => other.topic !== topic && other.value.length > 0);
+    const others = this.#ownValues().filter((other) => other.topic !== topic && other.value.length > 0);
     if (value.length > 0 && others.length >= topics)
       throw new RangeError(
         `"${topic}" cannot be added, because a member publishes at most ${topics} topics. An empty value frees a place.`,
@@ -100,6 +140,15 @@ export class OwnTopics implements Source {
         `With this value of "${topic}", all values of this member would have ${totalBytes} bytes, but the limit is ${totalValueBytes}.`,
       );
   }
+}
+
+function snapshotRoomBeside(own: readonly Omit<TopicValue, 'version'>[]): number {
+  const freePlaces = topicLimits.topics - own.filter(({ value }) => value.length > 0).length;
+  const usedBytes = [...own, ...snapshotTopics.map((topic) => ({ topic, value: new Uint8Array() }))].reduce(
+    (sum, { topic, value }) => sum + encodeUtf8(topic).length + value.length + topicOverheadBytes,
+    0,
+  );
+  return Math.max(0, Math.min(snapshotLimits.bytes, freePlaces * topicLimits.valueBytes, recordBytes - usedBytes));
 }
 
 function bytesOf(values: readonly TopicValue[]): number {

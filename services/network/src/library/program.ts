@@ -11,15 +11,17 @@ import {
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.ts';
 import type { MemberList } from '../members/member-list.ts';
+import { SnapshotPublisher } from '../snapshots/snapshot-publisher.ts';
 import { TraceParticipant } from '../traces/participant.ts';
 import type { Member, TestMember } from './api.ts';
 import { EventListeners } from './event-listeners.ts';
 import { Joining } from './joining.ts';
+import { labelMaskOf } from './label-mask.ts';
 import { watchNetworkFaults, watchOverBudget } from './network-faults.ts';
 import { followOperatorLists, operatorListKinds } from './operator-lists.ts';
 import { OwnDescriptor } from './own-descriptor.ts';
 import { OwnEvents } from './own-events.ts';
-import { OwnMetrics, valuesBySeries } from './own-metrics.ts';
+import { OwnMetrics } from './own-metrics.ts';
 import { OwnTopics } from './own-topics.ts';
 import { Sender } from './sender.ts';
 import { Subscriptions } from './subscriptions.ts';
@@ -59,13 +61,22 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     clock,
     requestSample: (atMs) => member.driver.sampleBy(atMs),
   });
-  const ownMetrics = new OwnMetrics({ clock, scheduler, onError, onChanged: () => descriptor.requestSample() });
+  const ownMetrics: OwnMetrics = new OwnMetrics({
+    clock,
+    scheduler,
+    mask: labelMaskOf(identity),
+    onError,
+    onChanged: () => {
+      descriptor.requestSample();
+      snapshots.request();
+    },
+  });
   const takeSample = (): Input[] => {
     const { metrics, values } = ownMetrics.measure(descriptor.current);
     return [...descriptor.takeChange(metrics), { type: 'sampled', values }];
   };
   const readAndSample = async (): Promise<void> => {
-    await ownMetrics.read();
+    await ownMetrics.readLive();
     if (stopping === null) for (const input of takeSample()) member.driver.feed(input);
   };
   const member: LocalMember = new LocalMember(resources, {
@@ -110,6 +121,17 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   const ownTopics = new OwnTopics();
   const ownEvents = new OwnEvents();
   const sender = new Sender((input) => member.driver.feed(input), [ownTopics, ownEvents]);
+  const snapshots: SnapshotPublisher = new SnapshotPublisher({
+    self: identity.nodeId,
+    source: ownMetrics,
+    topics: ownTopics,
+    requestTurn: () => sender.request(),
+    members,
+    scrapePaceMs: () => member.engine.scrapePaceMs(),
+    followsEarlierRun: identity.incarnation > 1,
+    clock,
+    scheduler,
+  });
   const saveLists = await followOperatorLists({ ...resources, scheduler, operatorKeys, member, members });
   await member.start().catch((error: unknown) => {
     scheduler.cancelAll();
@@ -123,6 +145,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     eventListeners.clear();
     joining.stop();
     try {
+      await snapshots.finish();
       await sender.finish(scheduler);
       await member.stop();
     } finally {
@@ -177,8 +200,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     },
     readMetrics: async () => {
       requireRunning();
-      await ownMetrics.readAfresh();
-      return valuesBySeries(ownMetrics.measure(descriptor.current));
+      return ownMetrics.readAfresh();
     },
     members: () => members.states().flatMap(({ id }) => listedMember(members, id) ?? []),
     retire: () => member.driver.retireWithFarewell(),

@@ -11,11 +11,17 @@ export class SourcePoller {
   series: readonly Series[];
   /** Why the last attempt has failed, or null. */
   error: Error | null = null;
+  #hasAnswered = false;
   #attempt: { readonly startedAtMs: number } | null = null;
 
   constructor(source: MetricSource) {
     this.source = source;
-    this.series = source.declared.map((definition) => ({ definition, value: undefined }));
+    this.series = source.declared;
+  }
+
+  /** False if the source may have series or values that `series` lacks. */
+  get isWhole(): boolean {
+    return this.#hasAnswered && this.error === null && this.series.every(({ value }) => value !== undefined);
   }
 
   /** Resolves when a new attempt has ended, or at once if an earlier attempt has not ended. Never rejects. */
@@ -32,6 +38,7 @@ export class SourcePoller {
       if (this.#attempt !== attempt) return;
       this.series = series;
       this.error = null;
+      this.#hasAnswered = true;
     } catch (cause) {
       if (this.#attempt !== attempt) return;
       this.#fail(`its reader has failed: ${describeThrown(cause)}`, { cause });
@@ -47,7 +54,7 @@ export class SourcePoller {
 
   #fail(reason: string, options?: ErrorOptions): void {
     this.error = new Error(`The metric "${this.source.name}" has no value, because ${reason}.`, options);
-    this.series = this.series.map(({ definition }) => ({ definition, value: undefined }));
+    this.series = this.series.map((series) => ({ ...series, value: undefined }));
   }
 }
 

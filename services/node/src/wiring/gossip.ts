@@ -1,6 +1,12 @@
 /** Makes this node the application of a member of the network, and builds the view from the member's events. */
 import type { EngineEvent, Now } from '@starling/gossip';
-import { type Application, type CertificateSource, createMember, type Member } from '@starling/network';
+import {
+  type Application,
+  type CertificateSource,
+  createMember,
+  type Member,
+  type SnapshotSource,
+} from '@starling/network';
 import { longKinds } from '@starling/telemetry/kinds';
 import type { KnownKind } from '@starling/telemetry/records';
 import { NetworkState } from '@starling/telemetry/view';
@@ -16,6 +22,7 @@ export interface GossipOptions {
   readonly certificates: CertificateSource;
   readonly labels: Settings['labels'];
   readonly sample: Application['sample'];
+  readonly userMetrics: SnapshotSource;
   /** Gets the most frequent event, which concerns only the metrics and the log. */
   readonly onMessageCounted: (event: EngineEvent) => void;
   /** Called for every other event of the engine, after the view has applied it. */
@@ -96,6 +103,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
         options.onEvent(event, now);
       },
     },
+    options.userMetrics,
   );
   return { member, view, kubernetes };
 }

@@ -4,6 +4,7 @@ import type { Reading } from '@starling/telemetry/feature';
 import {
   askMountHelper,
   askOwnMounts,
+  MachineSnapshot,
   type NoteUnread,
   openTelemetry,
   replicaCollectors,
@@ -18,10 +19,17 @@ import type { NodeBase } from './base.ts';
 
 export interface Measuring {
   readonly sampler: Sampler;
+  readonly snapshot: MachineSnapshot;
   readonly sources: Telemetry['sources'];
   /** Replaces this node's published values, which may be a minute old, with the newest values. It publishes nothing. */
   refresh(published: NodeSummary['values']): NodeSummary['values'];
   stop(): void;
+}
+
+interface Publishing {
+  /** Names the metrics on which a rule fires, which a sample carries first. */
+  readonly idsWithCondition: () => readonly string[];
+  readonly requestSnapshot: () => void;
 }
 
 /** In one line of the log. */
@@ -44,7 +52,7 @@ export function startMeasuring(
     onReadings(readings: readonly Reading[], isComplete: boolean, monotonicMs: number): void;
   },
   unsaved: { readings(): Promise<readonly Reading[]> },
-  idsWithCondition: () => readonly string[],
+  { idsWithCondition, requestSnapshot }: Publishing,
 ): Measuring {
   const { userMetrics, collectorsOff, mountHelper, isHostRootPartial } = settings.telemetry;
   const askWithoutHelper = isHostRootPartial ? askOwnMounts(machine, noteUnread) : undefined;
@@ -53,7 +61,9 @@ export function startMeasuring(
     ask: mountHelper === null ? askWithoutHelper : askMountHelper(mountHelper),
     claimOf: settings.machine === null ? undefined : kubernetesApi?.volumeClaims(() => clock.now().monotonicMs),
   };
-  const readUserMetrics = userMetricCollector(userMetrics, machine);
+  const collect = userMetricCollector(userMetrics, machine);
+  const snapshot = new MachineSnapshot({ collect, scheduler, onChanged: requestSnapshot });
+  const readUserMetrics = snapshot.collect;
   const ofReplica = isReplica({ labels: labels() }) && { collectors: replicaCollectors };
   const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts, ...ofReplica });
   const sampler = new Sampler({
@@ -81,6 +91,7 @@ export function startMeasuring(
     watchTextFiles(machine.host, userMetrics.directory, () => sampler.requestSlowReading());
   return {
     sampler,
+    snapshot,
     sources: telemetry.sources,
     refresh: (published) => withReadings(published, [...sampler.lastReadings, ...telemetry.peek()]),
     stop: () => {

@@ -31,3 +31,4 @@ export { type ReplicaOptions, replicate } from '../replicated/node.ts';
 export { replicateOperatorEntry } from '../replicated/operator-entry.ts';
 export { Checkpoints } from '../saving/checkpoints.ts';
 export { listFeatures, pastSettingNames, telemetryFeatures } from '../telemetry-features.ts';
+export type { ReceivedSnapshot } from '../snapshots/received-snapshots.ts';

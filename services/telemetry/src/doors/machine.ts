@@ -44,3 +44,4 @@ export {
 } from '../measuring/user-metrics.ts';
 export { openPage, type TextLimits, TextReader, watchTextFiles, withoutQuery } from '../measuring/user-sources.ts';
 export { WholeReadings } from '../measuring/whole-readings.ts';
+export { MachineSnapshot } from '../snapshots/machine-snapshot.ts';

@@ -10,6 +10,7 @@ import type { Certificates } from '@starling/runtime/certificates';
 import type { Recap } from '../past/format/recap.ts';
 import type { Publish, RecordKind } from '../records/record-kind.ts';
 import type { MeasurementGaps, RecordedValue, SeriesReading } from '../past/series.ts';
+import type { ReceivedSnapshot } from '../snapshots/received-snapshots.ts';
 import type { Files } from '../machine/files.ts';
 import type { State, StateDeclaration } from './state.ts';
 import type { NamedFacts } from '../records/conditions.ts';
@@ -123,6 +124,12 @@ export interface KnownNetwork {
   record<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined;
   /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
+  /** Returns the newest snapshot of a member's series while the snapshot is valid, also after the member has gone. */
+  snapshotOf(member: NodeId): ReceivedSnapshot | undefined;
+  /** Calls `listener` with each new snapshot of any member. */
+  onSnapshot(listener: (snapshot: ReceivedSnapshot) => void): void;
+  /** Returns false for a member of a release without snapshots. Only the samples of such a member have its users' series. */
+  publishesSnapshots(member: NodeId): boolean;
   /** Returns the peers that a node last reported as lost, each with its newest bundle at that time (PROTOCOL 8.12). */
   lostPeersOf(node: NodeId): readonly BundleReference[];
   /**

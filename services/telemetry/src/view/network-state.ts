@@ -34,6 +34,8 @@ import type { LongRecapReader } from '../past/copies/long-past.ts';
 import { NetworkPast, type SharedPast } from '../past/copies/network-past.ts';
 import { NodeHistory } from '../past/copies/node-history.ts';
 import { nodesOfRemovedPods } from './removed-pods.ts';
+import { EarlierReleases } from '../snapshots/earlier-releases.ts';
+import { type ReceivedSnapshot, ReceivedSnapshots } from '../snapshots/received-snapshots.ts';
 import type { NetworkStateOptions } from './view-options.ts';
 import { ViewUpdater } from './view-updater.ts';
 
@@ -41,6 +43,8 @@ export type { NetworkStateOptions };
 
 /** Answers questions about the network as this node sees it. Durations use the monotonic clock only. */
 export class NetworkState implements NetworkReader {
+  readonly snapshots: ReceivedSnapshots;
+  readonly #earlierReleases: EarlierReleases;
   readonly #table: NodeTable;
   readonly #past: NetworkPast;
   readonly #updater: ViewUpdater;
@@ -50,11 +54,39 @@ export class NetworkState implements NetworkReader {
     this.#table = new NodeTable(options);
     this.#past = new NetworkPast(this.#table);
     this.#updater = new ViewUpdater(this.#table, this.#past);
+    this.#earlierReleases = new EarlierReleases(this.#table);
+    this.snapshots = new ReceivedSnapshots({
+      bundlesOf: options.bundlesOf,
+      memberOf: (id) => {
+        const node = this.#table.nodes.get(id);
+        return node?.metrics.description ? this.#statusOf(node, this.now()) : null;
+      },
+    });
   }
 
   /** Updates this node's picture of the network. Call this method for every event of the gossip engine, in order. */
   onEvent(event: EngineEvent, now: Now): void {
+    if (event.type === 'member-forgotten') this.snapshots.beforeForgetting(event, now.monotonicMs);
     this.#updater.onEvent(event, now);
+    this.#earlierReleases.onEvent(event, now.monotonicMs);
+    if (event.type === 'bundle-merged') this.snapshots.onMerged(event);
+  }
+
+  snapshotOf(member: NodeId): ReceivedSnapshot | undefined {
+    return this.snapshots.newestOf(member, this.now().monotonicMs);
+  }
+
+  onSnapshot(listener: (snapshot: ReceivedSnapshot) => void): void {
+    this.snapshots.onSnapshot(listener);
+  }
+
+  publishesSnapshots(member: NodeId): boolean {
+    return !this.#earlierReleases.has(member);
+  }
+
+  /** Returns for how long a node that cannot serve snapshots has been present; null if there is no such node. */
+  withEarlierNodesMs(): number | null {
+    return this.#earlierReleases.presentForMs(this.now().monotonicMs);
   }
 
   /**
