@@ -234,6 +234,7 @@ export const stages: readonly Stage[] = [
       { projects: ['chart'], env: { STARLING_TEST_HELM: '3' } },
       onCluster('telemetry-only'),
       onCluster('programs'),
+      onCluster('guest'),
       // This file cuts the power of a machine, and uses both versions of Helm.
       onCluster('manual'),
     ],

@@ -1,6 +1,7 @@
 /**
- * The times and the memory of situations that tests stage: attacks on the QUIC library and, if `KUBECONFIG` and
- * `STARLING_TEST_CLUSTER` name a test cluster, an installation with a rolling restart. See test/support/figures.ts.
+ * The times and the memory of situations that tests stage: attacks on the QUIC library, a program in a pod and, if
+ * `KUBECONFIG` and `STARLING_TEST_CLUSTER` name a test cluster, an installation with a rolling restart. See
+ * test/support/figures.ts.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -8,15 +9,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../../scripts/setup.ts';
 
-const transportTests = [
+const localTests = [
   'test/processes/conformance/memory.test.ts',
   'test/processes/conformance/handshake-limits.test.ts',
+  'test/processes/integration/guest.test.ts',
 ];
 const clusterTests = ['test/hosts/kubernetes/install.test.ts'];
 
 export function measure() {
   const hasCluster = ['KUBECONFIG', 'STARLING_TEST_CLUSTER'].every((name) => process.env[name] !== undefined);
-  const files = hasCluster ? [...transportTests, ...clusterTests] : transportTests;
+  const files = hasCluster ? [...localTests, ...clusterTests] : localTests;
   const folder = mkdtempSync(join(tmpdir(), 'starling-bench-'));
   const figuresPath = join(folder, 'figures.jsonl');
   try {

@@ -11,6 +11,7 @@ const testPage = readPage('test.md');
 const bundlePage = readPage('bundle.md');
 
 export const example = firstProgramOf(mainPage);
+export const podExample = firstProgramOf(readPage('kubernetes.md'));
 export const unitTest = firstProgramOf(testPage);
 
 /** Returns the commands that begin with these words. The two ports of the page are replaced by free ports. */

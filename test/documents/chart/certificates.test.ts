@@ -284,6 +284,15 @@ describe.skipIf(helmSkipReason !== '')(`admitted programs${helmSkipReason}`, () 
     ]);
   });
 
+  it('can watch the ConfigMap of the release, which tells them of a new issuer', () => {
+    expect(findObject(objects(admitted), 'Role', 'starling-programs')['rules']).toContainEqual({
+      apiGroups: [''],
+      resources: ['configmaps'],
+      resourceNames: ['starling-programs'],
+      verbs: ['get', 'watch'],
+    });
+  });
+
   it.each([
     ['certificates.admissionPolicy.enabled=false', 'only the admission policy keeps a program'],
     ['certificates.mode=shared', 'set certificates.mode=request'],
