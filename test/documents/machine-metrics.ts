@@ -77,7 +77,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'process.unix.file_descriptor.count': 'Open files of the node itself',
   'process.uptime': 'Seconds since the node started',
   'nodejs.eventloop.utilization': 'Busy share of the event loop of the node',
-  'starling.user_series.dropped': 'Custom series that the node does not publish because of its limits',
+  'starling.user_series.dropped': 'Custom series for which the snapshot of the node has no room',
   'starling.series.omitted': 'All series that the node does not publish because of its limits, if there are any',
   'starling.source.failed': '1 while a [source](findings.md#source-failed) cannot be read',
   'starling.source.age': 'Seconds since a text file was written, or since another source was last read',

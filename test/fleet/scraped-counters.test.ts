@@ -40,7 +40,7 @@ it.each(['5s', '60s'] as const)('every scrape at %s has an even rate, whichever 
   expect(uneven(points)).toEqual([]);
 });
 
-it('a restart of the measured node is one reset to zero, and its death ends the series at once', async () => {
+it('a restart of the measured node is one reset to zero, and its death ends the series after the delay', async () => {
   const fleet = await Fleet.start({ machines: hosts(3), warmUp: '3m' });
   const points = scrapeInTurns(fleet, ['host-2', 'host-3'], '5s');
   await fleet.run('1m');
@@ -50,8 +50,19 @@ it('a restart of the measured node is one reset to zero, and its death ends the 
   expect(Math.min(...points.map(({ value }) => value ?? Infinity))).toBeLessThan(4 * 10);
 
   fleet.machine('host-1').cutPower();
-  await fleet.run('15s');
+  await fleet.run('90s');
   expect(scrape(fleet, 'host-2').value).toBeUndefined();
+});
+
+it('the counters of a node that stops are served up to its last sample', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '1m' });
+  const points = scrapeInTurns(fleet, ['host-2', 'host-3'], '15s');
+  await fleet.run('2m');
+  const last = Number(idleTime.exec(await fleet.metrics('host-1'))?.[1]);
+  fleet.machine('host-1').node.stop();
+  await fleet.run('3m');
+  expect(points.findLast(({ value }) => value !== undefined)?.value).toBeGreaterThan(last - 4 * 20);
+  expect([points.at(-1)?.value, ratesOf(points).filter((rate) => rate < 0)]).toEqual([undefined, []]);
 });
 
 it.each([

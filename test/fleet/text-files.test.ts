@@ -23,7 +23,7 @@ const rules = {
 };
 
 story(
-  'a node serves its text files as they are, its rules see the same values, and doctor names what the gossip lacks',
+  'a node serves its text files as they are, its rules see the same values, and every node serves them too',
   { machines: hosts(2), policy: { rules } },
   async ({ fleet, untilFindings, starling }) => {
     const { files } = fleet.machine('host-2');
@@ -39,19 +39,31 @@ story(
     );
     const families = served.filter((line) => line.startsWith('# TYPE')).map((line) => line.split(' ')[2]);
     expect(new Set(families).size).toBe(families.length);
-    expect(served).toContain('starling_user_series_dropped 14');
 
     const { nodes } = await fleet.api('listNodes', { from: 'host-1' });
     const gossiped = nodes.find(({ name }) => name === 'host-2')?.values;
     expect(gossiped).toMatchObject({ balance_euros: 123_456.78 });
     expect(gossiped).not.toHaveProperty('offset_seconds');
-    const { output } = await starling('doctor');
-    expect(output).toMatch(/beyond its limit on host-2.*: 11 series of depth\n/);
-    expect(output).toMatch(/tiny values on host-2.*: 2 series of lag_seconds, offset_seconds\n/);
-    expect(output).toMatch(/creation times on host-2.*: 1 series of size_bucket\n/);
+    const ofNetwork = (await fleet.networkMetrics('host-1')).replaceAll(/node="host-2",id="\w+",?/g, '');
+    expect(ofNetwork.replaceAll('{}', '').split('\n')).toEqual(
+      expect.arrayContaining([...lines.slice(0, 7), 'queue_length 218', 'depth{i="69"} 69']),
+    );
+    expect((await starling('doctor')).output).not.toContain('no room');
 
+    const sessions = Array.from({ length: 2_000 }, (_, i) => `sessions{i="${i}"} ${fleet.random()}\n`);
+    files.write(`${textFileFolder}/large.prom`, sessions.join(''));
+    await fleet.run('1m');
+    const besideNetwork = await fleet.metrics('host-2', 'beside=network');
+    expect(besideNetwork.match(/^(?:sessions|depth)\{node="host-2",i=/gm)).toEqual(
+      sessions.map(() => 'sessions{node="host-2",i='),
+    );
+    expect((await fleet.networkMetrics('host-1')).match(/^(?:sessions|depth)\{/gm)).toHaveLength(70);
+    expect(besideNetwork).toMatch(/^starling_user_series_dropped\{.*\} 2000$/m);
+    expect((await starling('doctor')).output).toMatch(/largest metrics on host-2.*no room for sessions\n/);
+
+    files.remove(`${textFileFolder}/large.prom`);
     files.write(`${textFileFolder}/own.prom`, 'lag_seconds 1\njob_seconds{quantile="0.99"} 1\n');
     await untilFindings([]);
-    expect((await starling('doctor')).output).not.toContain('gossip of');
+    expect((await starling('doctor')).output).not.toContain('no room');
   },
 );

@@ -32,8 +32,8 @@ export const metricsPortLimits = {
 
 export interface MetricsPortOptions {
   readonly listen: HostPort;
-  /** A registry of prom-client. */
-  readonly registry: { readonly contentType: string; metrics(): Promise<string> };
+  /** A registry of prom-client, or a page that also depends on the query of the request. */
+  readonly registry: { readonly contentType: string; metrics(query?: URLSearchParams): Promise<string> };
   /** Whether the process can serve requests. `reason` says why not or, for a ready process, what else is wrong with it. */
   readonly ready: () => { readonly ready: boolean; readonly reason: string };
   /** A second exposition beside /metrics, produced in pieces because it may be large. */
@@ -105,7 +105,10 @@ function routesOf(options: MetricsPortOptions, limits: Limits): ReadonlyMap<stri
   const { registry, ready, streamedExposition, pages = {} } = options;
   const type = registry.contentType;
   const routes = new Map<string, Route>();
-  routes.set('/metrics', async () => ({ type, body: await registry.metrics() }));
+  routes.set('/metrics', async (request) => {
+    const query = new URLSearchParams(pathAndQueryOf(request).split('?')[1]);
+    return { type, body: await registry.metrics(query) };
+  });
   if (streamedExposition !== undefined)
     routes.set(streamedExposition.path, streamedRoute(streamedExposition.pieces, type, limits));
   for (const [path, { contentType = type, read }] of Object.entries(pages))

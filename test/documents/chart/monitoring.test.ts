@@ -20,7 +20,7 @@ describe.skipIf(helmSkipReason !== '')(`PodMonitor${helmSkipReason}`, () => {
   it.each(['starling', 'starling-network'])('%s has the interval and timeout of the values', (name) => {
     const monitor = findObject(objects(['--values', `${chart}/ci/everything.yaml`]), 'PodMonitor', name);
     expect(valueAt(monitor, 'spec.podMetricsEndpoints')).toMatchObject([
-      { port: 'metrics', interval: '15s', scrapeTimeout: '5s' },
+      { port: 'metrics', honorLabels: true, interval: '15s', scrapeTimeout: '5s' },
     ]);
   });
 });
@@ -70,6 +70,7 @@ describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, ()
     const monitor = findObject(objects(options), 'PodMonitor', 'starling');
     const rule = valueAt(monitor, 'spec.podMetricsEndpoints.0.metricRelabelings.0') as { regex: string };
     expect(rule).toMatchObject({ action: 'keep', sourceLabels: ['id', '__name__'] });
+    expect(valueAt(monitor, 'spec.podMetricsEndpoints.0.params')).toEqual({ beside: ['network'] });
     const series = [';starling_peers', 'ab;starling_finding', 'ab;starling_node_info', 'ab;system_memory_usage_bytes'];
     expect(series.filter((text) => !new RegExp(`^(?:${rule.regex})$`).test(text))).toEqual([
       'ab;system_memory_usage_bytes',

@@ -231,8 +231,13 @@ export class Fleet {
   }
 
   /** Returns the text of a node's /metrics. A scrape does not end idle mode. */
-  metrics(from?: string): Promise<string> {
-    return this.complete(this.#inNode(from, async ({ node }) => (await node.metricsPort?.registry.metrics()) ?? ''));
+  metrics(from?: string, query = ''): Promise<string> {
+    return this.complete(
+      this.#inNode(
+        from,
+        async ({ node }) => (await node.metricsPort?.registry.metrics(new URLSearchParams(query))) ?? '',
+      ),
+    );
   }
 
   /** Returns the text of a node's /metrics/network. */

@@ -29,6 +29,8 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       path: /metrics/network
+      # The series of a program keep the namespace and the name of its pod.
+      honorLabels: true
       relabelings:
         - {targetLabel: __address__, replacement: "{{ include "starling.host" (list . "-api") }}:9742"}
         - {targetLabel: pod, replacement: "{{ include "starling.fullname" . }}-network"}

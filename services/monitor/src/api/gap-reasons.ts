@@ -231,9 +231,9 @@ const table = {
   },
   'not-gossiped': {
     class: 'obstacle',
-    text: 'the gossip has no room for these series',
+    text: 'the gossip has no room for these metrics',
     remedy:
-      "Rules and the machine's own `/metrics` have these series. `/metrics/network` lacks them (docs/detect/custom-metrics.md).",
+      "Give them fewer label values or buckets. A machine's own rules and `/metrics` still have them (docs/reference/application-metrics.md).",
   },
   'app-metrics-label': {
     class: 'obstacle',

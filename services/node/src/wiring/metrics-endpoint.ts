@@ -15,6 +15,7 @@ import {
   nodeMetricsPath,
   ScrapeIntervals,
   scrapeTargets,
+  ServedValues,
 } from '@starling/telemetry/prometheus';
 import type { KnownKind } from '@starling/telemetry/records';
 import { NetworkState } from '@starling/telemetry/view';
@@ -88,16 +89,8 @@ export class MetricsEndpoint {
         listen: settings.metricsListen,
         registry: {
           contentType: registry.contentType,
-          metrics: async () => {
-            const own = await registry.metrics();
-            const readings = this.#started?.measuring.sampler.lastReadings ?? [];
-            const userSeries = readings.flatMap(({ original }) => original ?? []);
-            const self = this.#freshSelf();
-            return (
-              own +
-              machineExposition(this.#view, self, { ...this.#options(), ...this.#findings?.ofOwnMachine() }, userSeries)
-            );
-          },
+          metrics: async (query) =>
+            (await registry.metrics()) + this.#ownExposition(query?.get('beside') === 'network'),
         },
         ready: () =>
           readinessOf({
@@ -110,20 +103,19 @@ export class MetricsEndpoint {
           }),
         pages: {
           [nodeMetricsPath]: {
-            read: ({ searchParams }, client) =>
-              nodeExposition(
-                this.#view,
-                searchParams,
-                {
-                  ...this.#options(),
-                  valuesOf: (node) => this.#onNetworkScraped(client, node.id)(node),
-                },
-                this.#findings,
-              ),
+            read: ({ searchParams }, client) => {
+              const options = { ...this.#options(), served: new ServedValues(this.#view) };
+              const page = nodeExposition(this.#view, searchParams, options, this.#findings);
+              this.#onNetworkScraped(client, searchParams.get('name') ?? '');
+              return page;
+            },
           },
           '/sd/http': {
             contentType: 'application/json',
-            read: ({ host }) => JSON.stringify(scrapeTargets(this.#view, host, this.#findings?.overdueNodes())),
+            read: ({ host }) =>
+              JSON.stringify(
+                scrapeTargets(this.#view, host, this.#findings?.overdueNodes(), new ServedValues(this.#view)),
+              ),
           },
         },
         streamedExposition: {
@@ -134,6 +126,18 @@ export class MetricsEndpoint {
     );
   }
 
+  /** @param isBesideNetwork true if the scraper also scrapes the network, and wants only the users' series that it lacks */
+  #ownExposition(isBesideNetwork: boolean): string {
+    const { sampler, snapshot } = this.#started?.measuring ?? {};
+    const all = sampler?.lastReadings.flatMap(({ original }) => original ?? []) ?? [];
+    const userSeries = isBesideNetwork ? all.filter((series) => snapshot?.omits(series)) : all;
+    const options = { ...this.#options(), ...this.#findings?.ofOwnMachine() };
+    return machineExposition(this.#view, this.#freshSelf(), options, {
+      userSeries,
+      areUserSeriesLocal: isBesideNetwork,
+    });
+  }
+
   /** The fast counters are read at the time of the scrape, so that their rates are even at any scrape interval. */
   #freshSelf(): NodeSummary {
     const self = this.#view.self();
@@ -141,18 +145,17 @@ export class MetricsEndpoint {
   }
 
   /**
-   * Tells the engine how often the client needs samples, and returns the source of values that gives the client even rates.
-   * @param onlyNode the id of the scraped node, unless the client scrapes all nodes
+   * Tells the engine how often the client needs samples and snapshots.
+   * @param onlyNode the scraped node, unless the client scrapes all nodes
    */
-  #onNetworkScraped(client: string, onlyNode?: string): (node: NodeSummary) => NodeSummary['values'] {
-    const view = this.#view;
-    const intervalMs = this.#intervals.onScrape(`${client} ${onlyNode ?? ''}`, view.now().monotonicMs);
+  #onNetworkScraped(client: string, onlyNode = ''): void {
+    const intervalMs = this.#intervals.onScrape(`${client} ${onlyNode}`, this.#view.now().monotonicMs);
     this.#started?.member.submit({ type: 'network-scraped', intervalMs });
-    return (node) => view.withDelayedCounters(node);
   }
 
   *#networkExposition(client: string): Generator<string> {
-    const options = { ...this.#options(), ...this.#findings?.ofNetwork(), valuesOf: this.#onNetworkScraped(client) };
+    this.#onNetworkScraped(client);
+    const options = { ...this.#options(), ...this.#findings?.ofNetwork(), served: new ServedValues(this.#view) };
     yield* networkExposition(this.#view, options);
     yield* checkExposition(this.#started?.checks() ?? []);
   }

@@ -34,14 +34,8 @@ export type { RankedReading } from '../measuring/reading.ts';
 export { replicaCollectors } from '../measuring/replica-collectors.ts';
 export { Sampler } from '../measuring/sampler.ts';
 export { openTelemetry, readCollectorNames, type Telemetry } from '../measuring/telemetry.ts';
-export type { Omission } from '../measuring/ungossiped.ts';
 export { UntypedCounters } from '../measuring/untyped-counters.ts';
-export {
-  defineMetric,
-  droppedUserSeries,
-  userMetricCollector,
-  type UserMetricSources,
-} from '../measuring/user-metrics.ts';
+export { defineMetric, userMetricCollector, type UserMetricSources } from '../measuring/user-metrics.ts';
 export { openPage, type TextLimits, TextReader, watchTextFiles, withoutQuery } from '../measuring/user-sources.ts';
 export { WholeReadings } from '../measuring/whole-readings.ts';
 export { MachineSnapshot } from '../snapshots/machine-snapshot.ts';

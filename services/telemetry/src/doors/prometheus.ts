@@ -11,3 +11,4 @@ export { createMetrics, type Metrics } from '../prometheus/process-metrics.ts';
 export type { Labels } from '../prometheus/prometheus-names.ts';
 export { ScrapeIntervals } from '../prometheus/scrape-intervals.ts';
 export { nodeExposition, nodeMetricsPath, scrapeTargets } from '../prometheus/scrape-targets.ts';
+export { ServedValues } from '../prometheus/served-values.ts';

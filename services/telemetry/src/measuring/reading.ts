@@ -25,16 +25,13 @@ export interface RankedReading extends Reading {
   readonly rank?: Rank;
   /** The series of a text file or exporter as it was read, for the node's own `/metrics`. */
   readonly original?: OriginalSeries | undefined;
-  /** Why the series is not published even if the descriptor has room. */
-  readonly obstacle?: Obstacle | undefined;
+  /** True if a sample cannot hold the value, such as an infinity. Only the snapshot then has the series. */
+  readonly exceedsSample?: boolean;
 }
 
 export interface OriginalSeries extends Pick<PrometheusSeries, 'name' | 'labels' | 'type' | 'family' | 'value'> {
   readonly timestampMs?: number;
 }
-
-/** `detail`: a bucket or a creation time. `value`: a sample cannot hold the present value. */
-export type Obstacle = 'detail' | 'value';
 
 /** For a mount or sensor that exists but cannot be measured. Without its series, a condition would end as if it were gone. */
 export function unmeasurable(metric: MetricDefinition, reason?: string): Measurement {

@@ -3,7 +3,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { VirtualTime } from '../feature/virtual-time.fixture.ts';
 import { Sampler } from './sampler.ts';
 import { readerAt } from './machine.fixture.ts';
-import { droppedUserSeries } from './user-metrics.ts';
 import type { RankedReading as Reading } from './reading.ts';
 
 const reading = (name: string, value: number | undefined, attributes = {}): Reading => ({
@@ -148,14 +147,13 @@ it('omits metrics that do not fit in a descriptor, and reports them once', async
 it('judges all series, and publishes 64 of users: first those with a condition', async () => {
   const rig = new Rig();
   const ofUser = Array.from({ length: 329 }, (_, i) => ({ ...reading(`smart${i}`, i), rank: 'user' as const }));
-  rig.slow = [...ofUser, { metric: droppedUserSeries, value: 0 }];
+  rig.slow = ofUser;
   rig.conditions = ['smart300'];
   await rig.sampler.readSlow();
-  const [[, names], { slowValues }] = (await rig.samples(1)) as [string[][], { slowValues: number[] }];
-  expect(names?.slice(62)).toEqual(['smart62', 'smart300', 'starling.user_series.dropped', 'starling.series.omitted']);
-  expect(slowValues.slice(-2)).toEqual([265, 265]);
+  const [[, names]] = (await rig.samples(1)) as [string[][]];
+  expect(names?.slice(62)).toEqual(['smart62', 'smart300']);
+  expect(rig.omitted).toEqual([]);
   expect(rig.judged.filter(({ rank }) => rank === 'user')).toHaveLength(329);
-  expect(rig.judged.find(({ metric }) => metric === droppedUserSeries)?.value).toBe(265);
 });
 
 it('publishes the series of the machine even if long labels of users fill the descriptor', async () => {
@@ -164,7 +162,7 @@ it('publishes the series of the machine even if long labels of users fill the de
   rig.slow = [...Array.from({ length: 60 }, (_, i) => ({ ...folder(i), rank: 'user' as const })), reading('disk', 1)];
   await rig.sampler.readSlow();
   const [[, names]] = (await rig.samples(1)) as [string[][]];
-  expect(names?.slice(-3)).toEqual(['folder', 'disk', 'starling.series.omitted']);
+  expect(names?.slice(-2)).toEqual(['folder', 'disk']);
 });
 
 it('publishes a local series only while it has a condition, and does not count it as omitted', async () => {

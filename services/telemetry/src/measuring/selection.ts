@@ -1,12 +1,13 @@
-/** Selects the series that a node publishes. Rules see all of them, but a descriptor has room for few. */
+/**
+ * Selects the series that a node publishes. Rules see all of them, but a descriptor has room for few. A snapshot has
+ * all series of users, so the descriptor has only an excerpt of them, and leaves the others out silently.
+ */
 import { countFitting, type Descriptor, limits, metricError, metricId } from '@starling/gossip';
-import { describeUngossiped, type Omission } from './ungossiped.ts';
-import { gauge, type Obstacle, type Rank, type RankedReading, rounding } from './reading.ts';
-import { droppedUserSeries } from './user-metrics.ts';
+import { gauge, type Rank, type RankedReading, rounding } from './reading.ts';
 
 export interface Selection {
   readonly descriptor: Descriptor;
-  /** Adds the counts of what was left out to the slow readings of a measurement. */
+  /** Adds the count of what was left out to the slow readings of a measurement. */
   readonly withCounts: (slow: readonly RankedReading[]) => readonly RankedReading[];
   /** The reason for each series that was left out, by its id. */
   readonly omitted: Readonly<Record<string, string>>;
@@ -18,10 +19,6 @@ type Identity = Pick<Descriptor, 'name' | 'version' | 'labels'>;
 const maxUserSeries = 64;
 /** Published only while something is left out. */
 const omittedSeries = gauge('starling.series.omitted', '{series}', rounding.whole);
-const obstacleTexts: Readonly<Record<Obstacle, string>> = {
-  detail: 'it is a bucket or a creation time',
-  value: 'its value is NaN, infinite, too large or too close to zero',
-};
 const ranks: readonly Rank[] = ['machine', 'user', 'detail', 'job'];
 
 export function selectSeries(
@@ -33,11 +30,7 @@ export function selectSeries(
   const fastIds = new Set(fast.map(({ metric }) => metricId(metric)));
   const all = [...new Map([...fast, ...slow].map((reading) => [metricId(reading.metric), reading])).values()];
   const [urgent, others] = partition(all, ({ metric }) => idsWithCondition.includes(metricId(metric)));
-  const ordered = [
-    ...urgent,
-    ...ranks.flatMap((wanted) => others.filter(({ rank = 'machine' }) => rank === wanted)),
-    ...others.filter(({ rank, obstacle }) => rank === 'local' && obstacle === 'detail'),
-  ];
+  const ordered = [...urgent, ...ranks.flatMap((wanted) => others.filter(({ rank = 'machine' }) => rank === wanted))];
   const counter = { metric: omittedSeries, value: 0 };
   const positions = new Map([...all, counter].map((reading, i) => [reading, i]));
   /** In the order of the readings, so that a new condition alone does not change the descriptor. */
@@ -51,20 +44,11 @@ export function selectSeries(
   const complete = fit(ordered, fastIds, describe);
   const { descriptor, omitted } =
     complete.omitted.size === 0 ? complete : fit([counter, ...ordered], fastIds, describe);
-  const dropped = [...omitted.values()].filter(({ rank, cause }) => rank === 'user' || cause === 'detail');
-  const counts = new Map([
-    [omittedSeries, { value: omitted.size }],
-    [droppedUserSeries, { value: dropped.length, facts: describeUngossiped(dropped) }],
-  ]);
-  const withCounts: Selection['withCounts'] = (given) =>
-    [...given, counter].map((reading) => {
-      const count = counts.get(reading.metric);
-      return count === undefined ? reading : { ...reading, ...count };
-    });
+  const withCounts: Selection['withCounts'] = (given) => [...given, { ...counter, value: omitted.size }];
   return {
     descriptor,
     withCounts: omitted.size === 0 ? (given): typeof given => given : withCounts,
-    omitted: Object.fromEntries([...omitted].map(([id, { reason }]) => [id, reason])),
+    omitted: Object.fromEntries(omitted),
   };
 }
 
@@ -76,8 +60,8 @@ export function selectionKeyOf(
   idsWithCondition: readonly string[],
 ): unknown[] {
   const key: unknown[] = [JSON.stringify([identity, idsWithCondition]), fast.length];
-  for (const { metric, rank, obstacle } of [...fast, ...slow])
-    key.push(metricId(metric), metric.unit, metric.type, metric.exponent, rank, obstacle);
+  for (const { metric, rank, exceedsSample } of [...fast, ...slow])
+    key.push(metricId(metric), metric.unit, metric.type, metric.exponent, rank, exceedsSample);
   return key;
 }
 
@@ -86,32 +70,29 @@ function fit(
   readings: readonly RankedReading[],
   fastIds: ReadonlySet<string>,
   describe: (kept: readonly RankedReading[]) => Descriptor,
-): { readonly descriptor: Descriptor; readonly omitted: ReadonlyMap<string, Omission> } {
-  const omitted = new Map<string, Omission>();
-  const omit = ({ metric, rank }: RankedReading, cause: Omission['cause'], reason: string): void =>
-    void omitted.set(metricId(metric), { name: metric.name, rank, cause, reason });
+): { readonly descriptor: Descriptor; readonly omitted: ReadonlyMap<string, string> } {
+  const omitted = new Map<string, string>();
+  const omit = ({ metric, rank }: RankedReading, reason: string): void => {
+    if (rank !== 'user') omitted.set(metricId(metric), reason);
+  };
   const candidates: RankedReading[] = [];
   const counts = { fast: 0, slow: 0, user: 0 };
   for (const reading of readings) {
-    const id = metricId(reading.metric);
-    const group = fastIds.has(id) ? 'fast' : 'slow';
+    const group = fastIds.has(metricId(reading.metric)) ? 'fast' : 'slow';
     const isOfUser = reading.rank === 'user';
-    if (reading.obstacle !== undefined) omit(reading, reading.obstacle, obstacleTexts[reading.obstacle]);
-    else if (counts[group] === limits.maxMetrics)
-      omit(reading, 'room', `there are more than ${limits.maxMetrics} metrics`);
-    else if (isOfUser && counts.user === maxUserSeries)
-      omit(reading, 'room', `there are more than ${maxUserSeries} series from text files and exporters`);
-    else {
-      const error = metricError(reading.metric);
-      if (error !== null) omit(reading, 'name', error);
+    if (reading.exceedsSample === true || (isOfUser && counts.user === maxUserSeries)) continue;
+    const isFull = counts[group] === limits.maxMetrics;
+    const reason = isFull ? `there are more than ${limits.maxMetrics} metrics` : metricError(reading.metric);
+    if (reason !== null) {
+      omit(reading, reason);
+      continue;
     }
-    if (omitted.has(id)) continue;
     candidates.push(reading);
     counts[group] += 1;
     counts.user += Number(isOfUser);
   }
   const { count, error } = countFitting(candidates, describe);
-  if (error !== null) for (const reading of candidates.slice(count)) omit(reading, 'room', error);
+  if (error !== null) for (const reading of candidates.slice(count)) omit(reading, error);
   return { descriptor: describe(candidates.slice(0, count)), omitted };
 }
 

@@ -64,9 +64,9 @@ describe('text files', () => {
     for (const value of ['NaN', 'NaN', '0.25', 'NaN', '0.25']) {
       machine.write('b.prom', `wait_seconds{quantile="0.5"} ${value}\n`);
       const reading = (await telemetry.readSlow()).find(({ rank }) => rank === 'user');
-      found.push(reading?.obstacle ?? reading?.value);
+      found.push(reading?.exceedsSample === true ? 'left out' : reading?.value);
     }
-    expect(found).toEqual(['value', 'value', 0.25, undefined, 0.25]);
+    expect(found).toEqual(['left out', 'left out', 0.25, undefined, 0.25]);
   });
 
   it('need one line to publish a metric', async () => {

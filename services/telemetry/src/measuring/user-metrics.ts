@@ -14,7 +14,7 @@ import {
 } from '@starling/gossip';
 import { NewCounters } from './new-counters.ts';
 import type { PrometheusSeries } from './prometheus-text.ts';
-import { gauge, type Measurement, type Obstacle, type OriginalSeries, type Rank, rounding } from './reading.ts';
+import { gauge, type Measurement, type OriginalSeries, type Rank, rounding } from './reading.ts';
 import { ScrapeSelection } from './scrape-selection.ts';
 import { sourceId } from './source-states.ts';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.ts';
@@ -35,7 +35,7 @@ export interface UserMetrics {
   readonly reports: readonly SourceReport[];
 }
 
-/** The sampler gives it its value. */
+/** The series for which the snapshot has no room. machine-snapshot.ts gives this metric its value. */
 export const droppedUserSeries = gauge('starling.user_series.dropped', '{series}', rounding.whole);
 
 /** The deadline is the default of Prometheus. */
@@ -284,7 +284,7 @@ function readSeries(
       value: Number.isNaN(one.value) || outdated !== undefined ? null : one.value,
       reason: outdated,
       rank: rankOf(one),
-      obstacle: obstacleOf(one, metric, previous.get(id)),
+      exceedsSample: exceedsSample(one, metric, previous.get(id)),
       isUntyped: one.isUntyped,
       sources,
       formerAttributes,
@@ -358,20 +358,19 @@ function labelByExporter(
   return { one: series, formerAttributes: withExporter };
 }
 
-/** A part of a histogram's buckets would mislead, and all of them would fill the gossip and the store. */
+/** A part of a histogram's buckets would mislead, and all of them would fill the sample and the store. */
 function isLocalDetail({ detail }: PrometheusSeries): boolean {
   return detail === 'bucket' || detail === 'creation';
 }
 
-function obstacleOf(
+function exceedsSample(
   series: PrometheusSeries,
   { exponent }: MetricDefinition,
   previous: Measurement | undefined,
-): Obstacle | undefined {
-  if (isLocalDetail(series)) return 'detail';
+): boolean {
   // A quantile is NaN whenever its program is idle. The series keeps its place, since each change costs a new descriptor.
-  if (Number.isNaN(series.value) && previous !== undefined) return previous.obstacle;
-  return fitsSample(series.value, exponent) ? undefined : 'value';
+  if (Number.isNaN(series.value) && previous !== undefined) return previous.exceedsSample === true;
+  return !fitsSample(series.value, exponent);
 }
 
 /** The series of `starling job` do not count among the series of users. A run's series would change the descriptor twice. */

@@ -126,9 +126,9 @@ describe('networkExposition', () => {
     const nodes = [summary('a', { values }), summary('p', { labels: { 'starling.mode': 'library' }, values })];
     const lines = expose(nodes, { reservedNames: new Set(['jobs']) });
     expect(lines).toContain('exported_jobs{node="a",id="a"} 5');
-    expect(lines).toContain('jobs{node="p",id="p"} 5');
+    expect(lines).toContain('jobs{node="p",id="p",service="p",starling_replica="p"} 5');
     expect(lines).toContain('exported_starling_node_up{node="p",id="p"} 0');
-    expect(lines).toContain('exported_up{node="p",id="p"} 0');
+    expect(lines).toContain('exported_up{node="p",id="p",service="p",starling_replica="p"} 0');
   });
 
   it('exports a metric without a type if nodes disagree about it', () => {

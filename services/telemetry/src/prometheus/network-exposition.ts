@@ -1,18 +1,12 @@
 /** Nodes and their metrics in the Prometheus text format. */
-import { kubernetesClusterOf, type NodeSummary } from '@starling/contract';
-import { isProgram, reservedName } from '@starling/gossip';
-import type { OriginalSeries } from '../measuring/reading.ts';
+import { kubernetesClusterOf, type NodeSummary, serviceLabelsOf } from '@starling/contract';
+import { flatSeriesOf, isProgram, reservedName, sizeOfMetrics } from '@starling/gossip';
+import type { ReceivedSnapshot, SnapshotMember } from '../snapshots/received-snapshots.ts';
+import { Families, type Family } from './families.ts';
 import type { FindingSeries } from './finding-series.ts';
-import {
-  familyName,
-  formatLabels,
-  header,
-  isTakenName,
-  type Labels,
-  type MetricIdentity,
-  toLabels,
-} from './prometheus-names.ts';
-import { userExposition } from './user-exposition.ts';
+import { familyName, formatLabels, header, type Labels, type MetricIdentity, toLabels } from './prometheus-names.ts';
+import type { ServedValues } from './served-values.ts';
+import { addUserSeries, clusterLabel, type Owner, type UserSeries } from './user-exposition.ts';
 
 /** Series per scrape. Further series are omitted, and counted in `starling_network_series_omitted`. */
 export const maxNetworkSeries = 2_000_000;
@@ -34,76 +28,18 @@ export interface ExpositionOptions extends FindingSeries {
   readonly maxSeries?: number;
   /** True for a node without findings. Its scrapes lack `starling_findings_omitted`, so the alerts use the nodes' states. */
   readonly isTelemetryOnly?: boolean;
-  /** Returns the values to export for a node; by default, the node's newest values. */
-  readonly valuesOf?: (node: NodeSummary) => NodeSummary['values'];
+  /** By default, the page has the newest sample of each node that is alive, and no snapshot. */
+  readonly served?: Pick<ServedValues, 'sampleOf' | 'snapshotOf' | 'departed'>;
 }
 
-/** Each distinct text has a number, so that a series needs no reference. */
-class Texts {
-  readonly #texts: string[] = [];
-  readonly #numbers = new Map<string, number>();
-
-  numberOf(text: string): number {
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    this.#numbers.set(text, this.#texts.length);
-    return this.#texts.push(text) - 1;
-  }
-
-  textOf(number: number): string {
-    return this.#texts[number] as string;
-  }
-}
-
-/** The numbers of the node's labels and of the other labels, and the value. */
-const seriesBytes = 16;
-/** Each block has as many series as all before it, within these limits. */
-const seriesPerBlock = { min: 4, max: 1_024 } as const;
-
-/** The series of one name. They are stored as bytes, since a million of them in arrays would double the heap. */
-class Family {
-  readonly name: string;
-  /** `untyped` if nodes disagree. */
-  type: 'counter' | 'gauge' | 'untyped';
-  readonly #help: string;
-  readonly #texts: Texts;
-  readonly #blocks: DataView[] = [];
-  /** In the last block. */
-  #offset = 0;
-  size = 0;
-
-  constructor(texts: Texts, name: string, help: string, type: Family['type'] = 'gauge') {
-    this.#texts = texts;
-    this.name = name;
-    this.#help = help;
-    this.type = type;
-  }
-
-  /** `node` and `labels` are formatted labels; `labels` may be empty. */
-  add(node: string, labels: string, value: number): void {
-    let block = this.#blocks.at(-1);
-    if (block === undefined || this.#offset === block.byteLength) {
-      const count = Math.min(Math.max(this.size, seriesPerBlock.min), seriesPerBlock.max);
-      this.#blocks.push((block = new DataView(new ArrayBuffer(count * seriesBytes))));
-      this.#offset = 0;
-    }
-    block.setUint32(this.#offset, this.#texts.numberOf(node));
-    block.setUint32(this.#offset + 4, this.#texts.numberOf(labels));
-    block.setFloat64(this.#offset + 8, value);
-    this.#offset += seriesBytes;
-    this.size += 1;
-  }
-
-  *lines(maxSeries: number): Generator<string> {
-    yield header(this.name, this.type, this.#help);
-    let left = Math.min(this.size, maxSeries);
-    for (const block of this.#blocks)
-      for (let at = 0; at < block.byteLength && left > 0; at += seriesBytes, left--) {
-        const node = this.#texts.textOf(block.getUint32(at));
-        const labels = this.#texts.textOf(block.getUint32(at + 4));
-        yield `${this.name}{${node}${labels === '' ? '' : `,${labels}`}} ${block.getFloat64(at + 8)}\n`;
-      }
-  }
+/** What only a node's own `/metrics` has. */
+export interface OwnSeries {
+  /** The series of the machine's text files and exporters as they were read, which replace their copies in the sample. */
+  readonly userSeries: readonly UserSeries[];
+  /** Gives `userSeries` no label `id`, which marks the series that the scrape of the network has too. */
+  readonly areUserSeriesLocal?: boolean;
+  /** Series that get no labels of this node. */
+  readonly localSeries?: Iterable<UserSeries>;
 }
 
 /** A family that Starling itself defines, with the series of a node in it. */
@@ -115,8 +51,10 @@ interface NodeFamily {
 
 const states = ['alive', 'suspect', 'failed', 'left'] as const satisfies readonly NodeSummary['state'][];
 const nodeLabels = ['node', 'id'] as const;
-/** The Prometheus form of `k8s.cluster.name`. Many installations already give the label `cluster` another meaning. */
-const clusterLabel = 'k8s_cluster_name';
+/** The chart's scrapes let a series replace the labels of its target, but these labels must keep naming the target. */
+const jobLabels = ['job', 'instance'] as const;
+/** The chart's alerts select `starling_node_info` by these labels of its target. */
+const targetLabels = [...jobLabels, 'namespace', 'pod'] as const;
 const conditionFamilyName = 'starling_node_condition';
 const incidentFamilyName = 'starling_incident';
 const omittedSeries = 'starling_network_series_omitted';
@@ -144,7 +82,7 @@ const membershipFamilies: readonly NodeFamily[] = [
   },
 ];
 
-/** What a node that is not alive has published is out of date, so it has no series in these, and no values. */
+/** What a node that is not alive has published is out of date, so it has no series in these. */
 const machineFamilies: readonly NodeFamily[] = [
   {
     name: 'starling_node_info',
@@ -164,7 +102,13 @@ const machineFamilies: readonly NodeFamily[] = [
  * can return to the event loop between them. While it reads the nodes, the pieces are empty.
  */
 export function* networkExposition(view: NodesReader, options: ExpositionOptions = {}): Generator<string> {
-  yield* expose(view.eachNode(), view.metrics(), options, [...membershipFamilies, ...machineFamilies]);
+  const page = new Page(view.metrics(), options, [...membershipFamilies, ...machineFamilies]);
+  for (const node of view.eachNode()) {
+    page.addNode(node);
+    yield '';
+  }
+  for (const member of options.served?.departed() ?? []) page.addDeparted(member);
+  yield* page.text();
   yield* incidentLines(options);
 }
 
@@ -174,143 +118,178 @@ function* incidentLines({ incidents }: FindingSeries): Generator<string> {
   for (const [labels, size] of incidents?.() ?? []) yield `${incidentFamilyName}{${formatLabels(labels)}} ${size}\n`;
 }
 
-/**
- * Exports the metrics of one machine, with the names and labels that they have in `networkExposition`.
- * @param userSeries the series of the machine's text files and exporters, which replace their gossiped copies
- */
+/** Exports the metrics of one machine, with the names and labels that they have in `networkExposition`. */
 export function machineExposition(
   view: Pick<NodesReader, 'metrics'>,
   node: NodeSummary,
   options: ExpositionOptions = {},
-  userSeries?: readonly OriginalSeries[],
+  own?: OwnSeries,
 ): string {
   // Prometheus may scrape each node in turn, so a scrape must not depend on the number of nodes.
-  const metrics = view.metrics([node.id]);
-  if (userSeries === undefined) return [...expose([node], metrics, options, machineFamilies)].join('');
-  const measured = Object.fromEntries(Object.entries(metrics).filter(([, { name }]) => reservedName.test(name)));
-  const withCluster = labelsOf(node, kubernetesClusterOf(node.labels));
-  const ownLabelsOf = (labels: Labels): string => {
-    const own = toLabels(labels, nodeLabels);
-    const common = Object.hasOwn(own, clusterLabel) ? labelsOf(node, null) : withCluster;
-    return Object.keys(own).length === 0 ? common : `${common},${formatLabels(own)}`;
-  };
-  return [
-    ...expose([node], measured, options, machineFamilies),
-    ...userExposition(userSeries, ownLabelsOf, ownFamiliesOf(metrics, options.reservedNames)),
-  ].join('');
+  const page = new Page(view.metrics([node.id]), options, machineFamilies);
+  page.addNode(node, own);
+  return [...page.text()].join('');
 }
 
-function* expose(
-  nodes: Iterable<NodeSummary>,
-  metrics: MetricsById,
-  options: ExpositionOptions,
-  nodeFamilies: readonly NodeFamily[],
-): Generator<string> {
-  const { reservedNames = new Set(), maxSeries = maxNetworkSeries, omittedFindings = 0 } = options;
-  const texts = new Texts();
-  const own = nodeFamilies.map(({ name, help, seriesOf }) => ({ family: new Family(texts, name, help), seriesOf }));
-  const findingFamily = new Family(texts, 'starling_finding', '1 for each finding; absent once it is resolved');
-  for (const labels of options.findingLabels ?? []) findingFamily.add(formatLabels(labels), '', 1);
-  const families = [findingFamily, ...own.map(({ family }) => family)];
-  const ownNames = [...families.map(({ name }) => name), incidentFamilyName, omittedFindingsName, omittedSeries];
-  const forNodes = translate(metrics, new Set([...reservedNames, ...ownNames]));
-  let forPrograms: Translations | undefined;
-  const translationsOf = (node: NodeSummary): Translations =>
-    isProgram(node) ? (forPrograms ??= translate(metrics, new Set(ownNames))) : forNodes;
-  const measured = new MetricFamilies(texts, maxSeries);
-  for (const node of nodes) {
-    const common = labelsOf(node, kubernetesClusterOf(node.labels));
-    for (const { family, seriesOf } of own) for (const series of seriesOf(node)) family.add(common, ...series);
-    if (node.state === 'alive')
-      measured.add(common, labelsOf(node, null), options.valuesOf?.(node) ?? node.values, translationsOf(node));
-    yield '';
-  }
-  const conditionFamily = families.find(({ name }) => name === conditionFamilyName);
-  for (const labels of options.lastConditionLabels ?? []) conditionFamily?.add(formatLabels(labels), '', 1);
-  const total = families.reduce((sum, { size }) => sum + size, measured.count);
-  let left = maxSeries;
-  for (const family of [...families, ...measured.families.values()]) {
-    yield* family.lines(left);
-    left = Math.max(0, left - family.size);
-  }
-  if (options.isTelemetryOnly !== true) {
-    yield header(
-      omittedFindingsName,
-      'gauge',
-      'Findings that would raise an alert, but that only /metrics/network has room for',
-    );
-    yield `${omittedFindingsName} ${omittedFindings}\n`;
-  }
-  yield header(omittedSeries, 'gauge', 'Series omitted from this scrape because it reached its limit');
-  yield `${omittedSeries} ${Math.max(0, total - maxSeries)}\n`;
+/** Exports the last counters of a member that this node has forgotten. */
+export function departedExposition(member: SnapshotMember, options: ExpositionOptions): string {
+  const page = new Page({}, options, machineFamilies);
+  page.addDeparted(member);
+  return [...page.text()].join('');
 }
 
-/** By the ids of the metrics. */
-type Translations = ReadonlyMap<string, Translation>;
-
+/** A metric that Starling itself measures, with its name and labels on the page. */
 interface Translation {
-  readonly metric: MetricIdentity;
   readonly family: string;
   readonly labels: string;
   readonly namesCluster: boolean;
-  /** Shared by the metrics that Prometheus could not tell apart. `lastNode` counts the nodes up to the last one with a value. */
-  readonly series: { lastNode: number };
+  /** Shared by the metrics that Prometheus could not tell apart. `lastNode` is the last node that had a value. */
+  readonly series: { lastNode: string };
 }
 
-/** Returns the reserved names, and the families of the metrics that Starling itself measures. */
-function ownFamiliesOf(metrics: MetricsById, reservedNames: Iterable<string> = []): ReadonlySet<string> {
-  const measured = Object.values(metrics).filter(({ name }) => reservedName.test(name));
-  return new Set([...reservedNames, ...measured.map(familyName)]);
-}
-
-function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): Translations {
-  const ownFamilies = ownFamiliesOf(metrics, reservedNames);
-  const seriesByKey = new Map<string, Translation['series']>();
-  return new Map(
-    Object.entries(metrics).map(([id, metric]) => {
-      const name = familyName(metric);
-      const isTaken = reservedName.test(metric.name) ? reservedNames.has(name) : isTakenName(name, ownFamilies);
-      const family = isTaken ? `exported_${name}` : name;
-      const labels = formatLabels(toLabels(metric.attributes, nodeLabels));
-      const key = `${family}{${labels}`;
-      const series = seriesByKey.get(key) ?? { lastNode: 0 };
-      seriesByKey.set(key, series);
-      return [id, { metric, family, labels, namesCluster: labels.includes(`${clusterLabel}=`), series }];
-    }),
-  );
-}
-
-/** One family per metric, since the format requires that all its series are together. */
-class MetricFamilies {
-  readonly families = new Map<string, Family>();
-  /** Number of series, including the series beyond the limit. */
-  count = 0;
-  readonly #texts: Texts;
+/** Collects the series of members, and then yields their text. */
+class Page {
+  readonly #metrics: MetricsById;
+  readonly #options: ExpositionOptions;
   readonly #maxSeries: number;
-  #nodeCount = 0;
+  readonly #families: Families;
+  readonly #nodeFamilies: readonly { readonly family: Family; readonly seriesOf: NodeFamily['seriesOf'] }[];
+  /** By the ids of the metrics. */
+  readonly #translations: ReadonlyMap<string, Translation>;
+  /** The names that the series of users cannot have. A program's series may have the names of the node's own process. */
+  readonly #takenFamilies: Readonly<Record<'node' | 'program', ReadonlySet<string>>>;
+  readonly #snapshots: { readonly snapshot: ReceivedSnapshot; readonly owner: Owner; readonly isCurrent: boolean }[] =
+    [];
+  /** The series of Starling's own families, which come before all others if the page is full. */
+  #ownCount = 0;
 
-  constructor(texts: Texts, maxSeries: number) {
-    this.#texts = texts;
+  constructor(metrics: MetricsById, options: ExpositionOptions, nodeFamilies: readonly NodeFamily[]) {
+    const { reservedNames = [], maxSeries = maxNetworkSeries } = options;
+    this.#metrics = metrics;
+    this.#options = options;
     this.#maxSeries = maxSeries;
+    this.#families = new Families(maxSeries);
+    const help = '1 for each finding; absent once it is resolved';
+    const findings = this.#families.open({ name: 'starling_finding', type: 'gauge', help });
+    for (const labels of options.findingLabels ?? []) this.#addOwn(findings, formatLabels(labels), '', 1);
+    this.#nodeFamilies = nodeFamilies.map((one) => ({
+      family: this.#families.open({ ...one, type: 'gauge' }),
+      seriesOf: one.seriesOf,
+    }));
+    const ownNames = [findings, ...nodeFamilies].map(({ name }) => name);
+    ownNames.push(incidentFamilyName, omittedFindingsName, omittedSeries);
+    this.#translations = translate(metrics, new Set([...reservedNames, ...ownNames]));
+    const program = new Set([...ownNames, ...this.#translations.values().map(({ family }) => family)]);
+    this.#takenFamilies = { program, node: new Set([...reservedNames, ...program]) };
   }
 
-  /** `node` has the formatted labels of the node. `withoutCluster` is for a metric that names a cluster itself. */
-  add(node: string, withoutCluster: string, values: NodeSummary['values'], translations: Translations): void {
-    this.#nodeCount += 1;
+  addNode(node: NodeSummary, own?: OwnSeries): void {
+    const { served } = this.#options;
+    const labels = labelsOf(node, kubernetesClusterOf(node.labels));
+    const isAlive = node.state === 'alive';
+    for (const { family, seriesOf } of this.#nodeFamilies)
+      for (const series of seriesOf(node)) this.#addOwn(family, labels, ...series);
+    const sampled = this.#addSample(node, labels, served?.sampleOf(node) ?? (isAlive ? node.values : {}));
+    const snapshot = served?.snapshotOf(node.id);
+    if (own === undefined && snapshot === undefined && sampled.length === 0) return;
+    const owner = this.#ownerOf(node, own?.areUserSeriesLocal !== true);
+    addUserSeries(this.#families, own?.userSeries ?? sampled, owner);
+    const nobody = { ...owner, labels: '', labelsWithoutCluster: '', takenLabels: nodeLabels };
+    addUserSeries(this.#families, own?.localSeries ?? [], nobody);
+    if (snapshot === undefined) return;
+    const isCurrent = isAlive && !snapshot.isLast && snapshot.incarnation === node.incarnation;
+    this.#snapshots.push({ snapshot, owner, isCurrent });
+  }
+
+  addDeparted(member: SnapshotMember): void {
+    const snapshot = this.#options.served?.snapshotOf(member.id);
+    if (snapshot !== undefined) this.#snapshots.push({ snapshot, owner: this.#ownerOf(member), isCurrent: false });
+  }
+
+  /** Yields empty pieces while it reads the snapshots. */
+  *text(): Generator<string> {
+    const { lastConditionLabels = [], isTelemetryOnly, omittedFindings = 0 } = this.#options;
+    const conditions = this.#families.open({ name: conditionFamilyName, type: 'gauge' });
+    for (const labels of lastConditionLabels) this.#addOwn(conditions, formatLabels(labels), '', 1);
+    let omitted = Math.max(0, this.#count - this.#maxSeries);
+    for (const { snapshot, owner, isCurrent } of this.#snapshots) {
+      const metrics = snapshot.metrics();
+      const { series: count } = sizeOfMetrics(metrics);
+      // A gauge is out of date when its member has gone, but Prometheus may still lack the end of a counter.
+      const series = metrics
+        .values()
+        .flatMap(flatSeriesOf)
+        .filter(({ type }) => isCurrent || type === 'counter');
+      if (this.#count + count > this.#maxSeries) omitted += count;
+      else addUserSeries(this.#families, series, owner);
+      yield '';
+    }
+    yield* this.#families.text();
+    if (isTelemetryOnly !== true) {
+      const help = 'Findings that would raise an alert, but that only /metrics/network has room for';
+      yield header(omittedFindingsName, 'gauge', help);
+      yield `${omittedFindingsName} ${omittedFindings}\n`;
+    }
+    yield header(omittedSeries, 'gauge', 'Series omitted from this scrape because it reached its limit');
+    yield `${omittedSeries} ${omitted}\n`;
+  }
+
+  get #count(): number {
+    return this.#ownCount + this.#families.count;
+  }
+
+  #addOwn(family: Family, member: string, labels: string, value: number): void {
+    family.add({ member, labels, value });
+    this.#ownCount += 1;
+  }
+
+  /** Adds what Starling has measured, and returns the sample's series of users. */
+  #addSample(node: NodeSummary, member: string, values: NodeSummary['values']): UserSeries[] {
+    const ofUsers: UserSeries[] = [];
     for (const id of Object.keys(values)) {
       const value = values[id] ?? null;
-      const translation = translations.get(id);
+      const metric = this.#metrics[id];
+      if (value === null || metric === undefined || (node.state !== 'alive' && metric.type !== 'counter')) continue;
+      const { name, type, attributes } = metric;
+      const translation = this.#translations.get(id);
+      if (translation === undefined)
+        ofUsers.push({ name, type, labels: attributes, value, family: { name, type, help: helpOf(metric) } });
       // Two equal series would make Prometheus reject the whole scrape.
-      if (value === null || translation === undefined || translation.series.lastNode === this.#nodeCount) continue;
-      translation.series.lastNode = this.#nodeCount;
-      if (++this.count > this.#maxSeries) continue;
-      const { metric, family: name, labels, namesCluster } = translation;
-      const family = this.families.get(name) ?? new Family(this.#texts, name, helpOf(metric), metric.type);
-      if (family.size === 0) this.families.set(name, family);
-      if (family.type !== metric.type) family.type = 'untyped';
-      family.add(namesCluster ? withoutCluster : node, labels, value);
+      else if (translation.series.lastNode !== node.id) {
+        translation.series.lastNode = node.id;
+        const family = this.#families.open({ name: translation.family, type });
+        family.help ??= helpOf(metric);
+        const { labels, namesCluster } = translation;
+        this.#families.add(family, { member: namesCluster ? labelsOf(node, null) : member, labels, value });
+      }
     }
+    return ofUsers;
   }
+
+  #ownerOf(member: SnapshotMember, hasId = true): Owner {
+    const ofService = toLabels(serviceLabelsOf(member), []);
+    const labels = { node: member.name, ...(hasId && { id: member.id }), ...ofService };
+    return {
+      labels: formatLabels({ ...labels, ...clusterLabelOf(kubernetesClusterOf(member.labels)) }),
+      labelsWithoutCluster: formatLabels(labels),
+      takenLabels: [...nodeLabels, ...jobLabels, ...Object.keys(ofService)],
+      takenFamilies: this.#takenFamilies[isProgram(member) ? 'program' : 'node'],
+    };
+  }
+}
+
+function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): ReadonlyMap<string, Translation> {
+  const seriesByKey = new Map<string, Translation['series']>();
+  const measured = Object.entries(metrics).filter(([, { name }]) => reservedName.test(name));
+  return new Map(
+    measured.map(([id, metric]) => {
+      const name = familyName(metric);
+      const family = reservedNames.has(name) ? `exported_${name}` : name;
+      const labels = formatLabels(toLabels(metric.attributes, nodeLabels));
+      const series = seriesByKey.getOrInsertComputed(`${family}{${labels}`, () => ({ lastNode: '' }));
+      return [id, { family, labels, namesCluster: labels.includes(`${clusterLabel}=`), series }];
+    }),
+  );
 }
 
 function helpOf({ name, unit }: MetricIdentity): string {
@@ -326,9 +305,12 @@ function labelsOf({ id, name }: NodeSummary, kubernetesCluster: string | null): 
   return formatLabels({ node: name, id, ...clusterLabelOf(kubernetesCluster) });
 }
 
-function infoLabels({ version, labels }: NodeSummary): string {
+function infoLabels(node: NodeSummary): string {
+  const { version, labels } = node;
+  const { service } = serviceLabelsOf(node);
   const own: Labels = { version };
-  const all = Object.entries({ ...own, ...toLabels(labels, [...nodeLabels, ...Object.keys(own)]) });
+  const given = { ...labels, ...(service !== undefined && { service }) };
+  const all = Object.entries({ ...own, ...toLabels(given, [...nodeLabels, ...targetLabels, ...Object.keys(own)]) });
   // The labels of every series of the node already have its cluster.
   return formatLabels(
     Object.fromEntries(all.filter(([name]) => name !== clusterLabel || kubernetesClusterOf(labels) === null)),

@@ -1,14 +1,20 @@
 import { expect, it } from 'vitest';
 import { parsePrometheusText } from '../measuring/prometheus-text.ts';
-import { formatLabels } from './prometheus-names.ts';
-import { userExposition } from './user-exposition.ts';
+import { Families } from './families.ts';
+import { addUserSeries, type UserSeries } from './user-exposition.ts';
+
+function expose(series: readonly UserSeries[], takenFamilies: ReadonlySet<string>): string[] {
+  const families = new Families(100);
+  addUserSeries(families, series, { labels: '', labelsWithoutCluster: '', takenLabels: [], takenFamilies });
+  return [...families.text()];
+}
 
 /** Returns the page for these files, without the help that a family gets by default. */
 function pageOf(...files: string[]): string {
   const series = files
     .flatMap((text) => [...parsePrometheusText(text, () => true)])
     .flatMap((line) => (line === null || 'reason' in line ? [] : line));
-  const page = [...userExposition(series, formatLabels, new Set(['gc_seconds_count', 'system_uptime_seconds']))];
+  const page = expose(series, new Set(['gc_seconds_count', 'system_uptime_seconds']));
   return page.join('').replaceAll(/^# HELP \S+ Read from .*\n|\{\}/gm, '');
 }
 
@@ -52,5 +58,5 @@ it('no file can pose as a family of the node or of Prometheus', () => {
 it('a timestamp before 1970 is served as 0, because Prometheus would reject the whole page', () => {
   const family = { name: 'a', type: 'gauge', help: undefined } as const;
   const series = { name: 'a', labels: {}, type: 'gauge', family, value: 1, timestampMs: -3_982_045 } as const;
-  expect([...userExposition([series], formatLabels, new Set())].at(-1)).toBe('a{} 1 0\n');
+  expect(expose([series], new Set()).at(-1)).toBe('a{} 1 0\n');
 });

@@ -1,87 +1,51 @@
-/** The series of a machine's text files and exporters in the Prometheus text format, as they were read. */
-import { groupBy } from '@starling/contract';
-import type { PrometheusFamily } from '../measuring/prometheus-text.ts';
-import type { OriginalSeries } from '../measuring/reading.ts';
-import { familyName, header, isTakenName, type Labels } from './prometheus-names.ts';
+/** Gives the series of programs, text files and exporters their names and labels on a page for Prometheus. */
+import { type FlatSeries, isDistribution } from '@starling/gossip';
+import { type Families, type Family, partSuffixes } from './families.ts';
+import { familyName, formatLabels, isTakenName, type Labels, toLabels } from './prometheus-names.ts';
 
-/** A series with the names that it has on the page. */
-interface NamedSeries {
-  readonly series: OriginalSeries;
-  readonly name: string;
-  readonly family: string;
-  readonly type: PrometheusFamily['type'];
+export interface UserSeries extends Pick<FlatSeries, 'name' | 'labels' | 'type' | 'value'> {
+  readonly family: FlatSeries['family'] & { readonly help?: string | undefined };
+  readonly timestampMs?: number;
 }
 
-const partSuffixes = ['', '_sum', '_count', '_bucket'] as const;
-const defaultHelp = 'Read from a text file or an exporter';
+/** The member to which series belong. */
+export interface Owner {
+  /** The formatted labels that each series gets. */
+  readonly labels: string;
+  /** The labels for a series that names a Kubernetes cluster itself. */
+  readonly labelsWithoutCluster: string;
+  /** A series' own label with one of these names gets the prefix `exported_`. */
+  readonly takenLabels: readonly string[];
+  /** The other families of the page. A series with such a name gets the prefix `exported_`. */
+  readonly takenFamilies: ReadonlySet<string>;
+}
 
-/**
- * Yields each family once, whichever sources have its series.
- * @param formatLabels adds the labels of the node
- * @param ownFamilies the other families of the page
- */
-export function* userExposition(
-  series: readonly OriginalSeries[],
-  formatLabels: (labels: Labels) => string,
-  ownFamilies: ReadonlySet<string>,
-): Generator<string> {
-  const named = withoutConflicts(series.map((one) => nameSeries(one, ownFamilies)));
-  for (const [family, members] of groupBy(named, (one) => one.family)) {
-    const type = members.every((one) => one.type === members[0].type) ? members[0].type : 'untyped';
-    const described = members.find((one) => one.series.family.help !== undefined);
-    yield header(family, type, described?.series.family.help ?? defaultHelp);
-    // Different names, such as `a.b` and `a_b`, may become one name. Of two equal series, Prometheus takes the first.
-    const seen = new Set<string>();
-    for (const {
-      name,
-      series: { labels, value, timestampMs },
-    } of members) {
-      const key = `${name}{${formatLabels(labels)}}`;
-      if (!seen.has(key)) yield `${key} ${formatValue(value)}${formatTimestamp(timestampMs)}\n`;
-      seen.add(key);
-    }
+/** The Prometheus form of `k8s.cluster.name`. Many installations already give the label `cluster` another meaning. */
+export const clusterLabel = 'k8s_cluster_name';
+
+export function addUserSeries(families: Families, all: Iterable<UserSeries>, owner: Owner): void {
+  const seen = new Set<string>();
+  let last: { readonly given: UserSeries['family']; readonly name: string; family?: Family } | undefined;
+  for (const series of all) {
+    const { family: given, value, timestampMs } = series;
+    // Most series follow a series of their own family.
+    if (last?.given !== given) last = { given, name: nameOnPage(series, owner.takenFamilies) };
+    const suffix = isDistribution(given) ? series.name.slice(given.name.length) : '';
+    const own: Labels = toLabels(series.labels, owner.takenLabels);
+    const labels = formatLabels(own);
+    // Different names, such as `a.b` and `a_b`, may become one name. Two equal series would make Prometheus reject a scrape.
+    const key = `${last.name}${suffix}{${labels}`;
+    if (seen.has(key)) continue;
+    seen.add(key);
+    last.family ??= families.open({ name: last.name, type: given.type, help: given.help });
+    const member = Object.hasOwn(own, clusterLabel) ? owner.labelsWithoutCluster : owner.labels;
+    families.add(last.family, { member, labels, value, suffix, timestampMs });
   }
 }
 
-function nameSeries(series: OriginalSeries, ownFamilies: ReadonlySet<string>): NamedSeries {
-  const { type } = series.family;
-  const name = familyName({ name: series.name, unit: '', type: series.type });
-  const family = hasParts(type) ? familyName({ name: series.family.name, unit: '', type: 'gauge' }) : name;
-  const isTaken = hasParts(type)
-    ? partSuffixes.some((suffix) => isTakenName(family + suffix, ownFamilies))
-    : isTakenName(name, ownFamilies);
-  const prefix = isTaken ? 'exported_' : '';
-  return { series, name: prefix + name, family: prefix + family, type };
-}
-
-/**
- * Dissolves a histogram or summary into untyped series if another family uses one of its names, as when one file has the
- * summary `x` and another file the gauge `x_count`. A strict parser would otherwise reject the whole page.
- */
-function withoutConflicts(named: readonly NamedSeries[]): readonly NamedSeries[] {
-  const namesOf = ({ family, type }: NamedSeries): string[] =>
-    hasParts(type) ? partSuffixes.map((suffix) => family + suffix) : [family];
-  const keyOf = ({ family, type }: NamedSeries): string => `${type} ${family}`;
-  // Most series follow a series of their own family, so the first test spares most of the work.
-  const starts = named.filter(({ family, type }, i) => family !== named[i - 1]?.family || type !== named[i - 1]?.type);
-  const families = [...new Map(starts.map((one) => [keyOf(one), one])).values()];
-  const claims = groupBy(families.flatMap(namesOf), (name) => name);
-  const isContested = (one: NamedSeries): boolean => namesOf(one).some((name) => claims.get(name)?.length !== 1);
-  const dissolved = new Set(families.filter((one) => hasParts(one.type) && isContested(one)).map(keyOf));
-  if (dissolved.size === 0) return named;
-  return named.map((one) => (dissolved.has(keyOf(one)) ? { ...one, family: one.name, type: 'untyped' } : one));
-}
-
-function hasParts(type: PrometheusFamily['type']): boolean {
-  return type === 'histogram' || type === 'summary';
-}
-
-function formatValue(value: number): string {
-  if (Math.abs(value) === Number.POSITIVE_INFINITY) return value > 0 ? '+Inf' : '-Inf';
-  return String(value);
-}
-
-/** The format allows a time before 1970, but Prometheus rejects the whole page for a minus sign in a timestamp. */
-function formatTimestamp(timestampMs: number | undefined): string {
-  return timestampMs === undefined ? '' : ` ${Math.max(0, timestampMs)}`;
+function nameOnPage({ family, type }: UserSeries, takenFamilies: ReadonlySet<string>): string {
+  const hasParts = isDistribution(family);
+  const name = familyName({ name: family.name, unit: '', type: hasParts ? 'gauge' : type });
+  const isTaken = (hasParts ? partSuffixes : ['']).some((suffix) => isTakenName(name + suffix, takenFamilies));
+  return isTaken ? `exported_${name}` : name;
 }

@@ -225,8 +225,10 @@ export class NetworkState implements NetworkReader {
   }
 
   /** Changes a fresh summary of a node, so that it has the counters that Prometheus gets, and returns its values. */
-  withDelayedCounters({ id, values }: NodeSummary): NodeSummary['values'] {
-    this.#table.nodes.get(id)?.metrics.delayCounters(values, this.#past.recent, this.now().monotonicMs);
+  withDelayedCounters({ id, state, values }: NodeSummary): NodeSummary['values'] {
+    this.#table.nodes
+      .get(id)
+      ?.metrics.delayCounters(values, this.#past.recent, this.now().monotonicMs, state === 'left');
     return values;
   }
 

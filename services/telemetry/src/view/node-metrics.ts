@@ -119,12 +119,12 @@ export class NodeMetrics {
   }
 
   /** Replaces the counters among the node's latest values by the values that Prometheus gets. */
-  delayCounters(values: Values['values'], samples: RecentSamples, nowMs: number): void {
+  delayCounters(values: Values['values'], samples: RecentSamples, nowMs: number, hasLeft: boolean): void {
     const lists = {
       metrics: this.#storedSample(kinds.sample)?.metrics ?? [],
       slowMetrics: this.#storedSample(kinds.slowSample)?.metrics ?? [],
     };
-    this.counters.delay(values, lists, samples, nowMs);
+    this.counters.delay(values, lists, samples, nowMs, hasLeft);
   }
 
   #storedSample(kind: number): ReturnType<NodeMetrics['sampleOf']> {

@@ -14,7 +14,6 @@
 import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import { gapReasonOf, countGaps } from '@starling/monitor/api';
-import { noteUngossiped } from './ungossiped.ts';
 import { type SightMemory, type StateDeclaration, stored } from '@starling/telemetry/records';
 import type { NoSettings } from '@starling/telemetry/feature';
 import type { Provider } from '../../core/feature/feature.ts';
@@ -81,9 +80,6 @@ export const coverageFeature: Provider<NoSettings, OwnNeeds, Offers> = {
     });
     return {
       findings: derived(sightFindings),
-      onReadings: (readings, isComplete) => {
-        if (isComplete) noteUngossiped(context, readings);
-      },
       handlers: coverageHandlers(sources),
       offers: { gapCount: () => countGaps(new Coverage(sources).describe()) },
     };

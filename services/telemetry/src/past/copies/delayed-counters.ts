@@ -1,6 +1,8 @@
 /**
  * Gives Prometheus the counters of one node as they stood 75 s ago, interpolated between two samples.
  *
+ * A snapshot would serve them sooner, but would cost every machine a second stream of records.
+ *
  * The newest sample would give uneven rates, since it arrives just before one scrape and just after the next. The result
  * here depends only on the published samples and on the time. So all nodes serve the same value, and a counter does not
  * fall when a balancer sends the next scrape to another node. A node that may lack a sample serves no value instead.
@@ -62,10 +64,13 @@ export class DelayedCounters {
     chain.isBroken = false;
   }
 
-  /** Replaces the newest values of the node's counters by their delayed values, or by null. */
-  delay(values: Values, lists: MetricLists, samples: RecentSamples, nowMs: number): void {
-    delayCounters(values, lists.metrics, this.#stepAt(this.#fast, samples, nowMs));
-    delayCounters(values, lists.slowMetrics, this.#stepAt(this.#slow, samples, nowMs));
+  /**
+   * Replaces the newest values of the node's counters by their delayed values, or by null.
+   * @param hasLeft true after a farewell, when no sample follows, so the counters stay at their last values
+   */
+  delay(values: Values, lists: MetricLists, samples: RecentSamples, nowMs: number, hasLeft = false): void {
+    delayCounters(values, lists.metrics, this.#stepAt(this.#fast, samples, nowMs, hasLeft));
+    delayCounters(values, lists.slowMetrics, this.#stepAt(this.#slow, samples, nowMs, hasLeft));
   }
 
   #followsBreak({ incarnation }: SampleBundle, atMs: number): boolean {
@@ -89,7 +94,7 @@ export class DelayedCounters {
    * Returns the two samples between which the counters move now, and how far the counters have come. Samples that are
    * further apart than the delay, as in very large networks, take effect when the later sample has reached every node.
    */
-  #stepAt(chain: Chain, samples: RecentSamples, nowMs: number): Step | undefined {
+  #stepAt(chain: Chain, samples: RecentSamples, nowMs: number, hasLeft: boolean): Step | undefined {
     for (let after = samples.at(chain.newest); after !== undefined;) {
       const before = samples.at(after.previous);
       if (before === undefined) break;
@@ -97,7 +102,8 @@ export class DelayedCounters {
       const startMs = after.isAfterBreak ? dueMs : Math.max(dueMs, after.atMs + arrivalMarginMs);
       if (startMs <= nowMs) {
         const share = (nowMs - startMs) / Math.max(1, after.measuredAtMs - before.measuredAtMs);
-        const mayLackNext = after.position === chain.newest && (chain.isBroken || nowMs > this.#overdueAtMs);
+        const isOverdue = !hasLeft && nowMs > this.#overdueAtMs;
+        const mayLackNext = after.position === chain.newest && (chain.isBroken || isOverdue);
         const isUnknown = after.isAfterBreak || (share > 1 && mayLackNext);
         return isUnknown ? undefined : { before, after, share: Math.min(1, share) };
       }
