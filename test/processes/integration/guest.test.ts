@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
-import { recordFigure } from '../../support/figures.ts';
+import { isMeasuring, recordFigure } from '../../support/figures.ts';
 import { podExample } from '../../support/library-manual.ts';
 import { mountScript, release, ReleaseApi } from '../../support/release-api.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
@@ -83,6 +83,8 @@ async function hostOptions({ authorities: { a: authority } }: ReleaseApi, listen
   return { dataDir, certificateDir, trustDir, listen };
 }
 
+const podOptions = (): object => ({ kubernetes: release, dataDir: newFolder() });
+
 /** Lets a service work, stall and publish its metrics, and returns what its owner can see afterwards. */
 async function observe(api: ReleaseApi, options?: object) {
   const { port, get, terminate } = await startService(api, options);
@@ -100,6 +102,17 @@ async function observe(api: ReleaseApi, options?: object) {
   return { page, residentBytes, globals, ports: ports.sort(), end: await terminate() };
 }
 
+/** Resident memory differs by several MiB between equal runs, so the figure is the median of five pairs. */
+async function recordPodMemory(api: ReleaseApi): Promise<void> {
+  const differences: number[] = [];
+  while (differences.length < 5) {
+    const [host, pod] = await Promise.all([observe(api, await hostOptions(api)), observe(api, podOptions())]);
+    differences.push((pod.residentBytes - host.residentBytes) / 2 ** 20);
+  }
+  const value = differences.sort((a, b) => a - b)[2]!;
+  recordFigure({ name: 'memory of a program in a pod, above that on a host', value, unit: 'MiB', atMost: 10 });
+}
+
 type Observation = Awaited<ReturnType<typeof observe>>;
 
 describe('a web service with the library', () => {
@@ -112,10 +125,9 @@ describe('a web service with the library', () => {
     [plain, guests['on a host'], guests['in a pod']] = await Promise.all([
       observe(api),
       observe(api, await hostOptions(api)),
-      observe(api, { kubernetes: release, dataDir: newFolder() }),
+      observe(api, podOptions()),
     ]);
-    const value = (guests['in a pod'].residentBytes - guests['on a host'].residentBytes) / 2 ** 20;
-    recordFigure({ name: 'memory of a program in a pod, above that on a host', value, unit: 'MiB', atMost: 10 });
+    if (isMeasuring) await recordPodMemory(api);
   });
 
   describe.each(['on a host', 'in a pod'] as const)('%s', (place) => {
@@ -123,6 +135,12 @@ describe('a web service with the library', () => {
       const ownLinesOf = ({ page }: Observation) => page.match(/^(?:# |shop_).*/gm);
       expect(ownLinesOf(plain)).toContain('shop_order_euros_bucket{le="100"} 3');
       expect(ownLinesOf(guests[place])).toEqual(ownLinesOf(plain));
+    });
+
+    it('still shows its last stall, although the library has read its registry since', () => {
+      // The service has blocked its event loop for 0.3 s. A busy machine can only lengthen that stall.
+      for (const { page } of [plain, guests[place]])
+        expect(Number(/^nodejs_eventloop_lag_max_seconds (.+)/m.exec(page)?.[1])).toBeGreaterThan(0.25);
     });
 
     it('has the globals that it had', () => {
