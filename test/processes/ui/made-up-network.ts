@@ -35,6 +35,7 @@ export const situations = {
   'shop-workload': 'a Kubernetes workload of the shop is dead',
   'shop-two-faults': 'the database is dead, and an unrelated service leaks memory',
   'shop-cluster': 'the shop shares a cluster with 500 workloads, and one of them is dead',
+  pods: 'the nodes are pods on one machine, and nothing is wrong',
   host: 'a single host runs a web shop with Docker Compose',
   'host-database': 'the same, and the container of the database is stopped',
 } as const;
@@ -71,7 +72,7 @@ const late = { period: 13, age: 5 };
 /** Between readings in the past. After a longer pause, the conditions would begin anew. */
 const readingIntervalMs = 30_000;
 const maxViews = 12;
-/** With `four-faults` and in the shop, the samples of this time are replayed, as far as nodes keep them. */
+/** With `four-faults`, among pods and in the shop, the samples of this time are replayed, as far as nodes keep them. */
 const replayed = { ms: 15 * minute, intervalMs: 5_000 };
 
 export class MadeUpNetwork {
@@ -204,7 +205,7 @@ export class MadeUpNetwork {
       const lastMs = hasFailed ? troubledAtMs : nowMs - (age + phase) * this.#intervalMs;
       for (let atMs = changedAtMs; atMs < lastMs; atMs += readingIntervalMs)
         at(atMs, () => node.measure(atMs) && this.#publish(node, atMs));
-      if ((situation === 'four-faults' || this.shop !== null) && !hasFailed)
+      if ((['four-faults', 'pods'].includes(situation) || this.shop !== null) && !hasFailed)
         for (let atMs = nowMs - replayed.ms; atMs < lastMs; atMs += replayed.intervalMs)
           at(atMs, () => this.#publish(node, atMs, true));
       const lastTimes = [this.#partitionedAtMs - phase * this.#intervalMs, lastMs];
@@ -255,6 +256,9 @@ function identitiesOf({
   nodes,
 }: MadeUpNetworkOptions): readonly MadeUpNodeOptions['identity'][] | undefined {
   if (situation === 'host' || situation === 'host-database') return [{ name: 'nas', zone: 'a' }];
+  const podLabels = { 'starling.replica': 'true', machine: 'kind-control-plane' };
+  if (situation === 'pods')
+    return Array.from({ length: nodes }, (_, index) => ({ name: `starling-${index}`, zone: '', labels: podLabels }));
   return situation === 'branches' ? branchIdentities(nodes) : shopFaults[situation] && shopMachines;
 }
 

@@ -1,9 +1,17 @@
-/** Finds the names and captions of the picture that lie over each other. */
-import type { Page } from 'playwright-core';
+/** Finds the texts of a drawing that lie over each other. */
+import type { Locator, Page } from 'playwright-core';
 
-/** Returns a sentence for each pair of overlapping texts. A caption may touch its own box. */
+/** Checks the picture "What needs what". A caption may touch its own box. */
 export function overlapsIn(page: Page): Promise<string[]> {
-  const texts = page.getByTestId('picture').locator('[data-box], .caption, .frame-name');
+  return overlapsAmong(page.getByTestId('picture').locator('[data-box], .caption, .frame-name'));
+}
+
+export function overlapsInGraph(page: Page): Promise<string[]> {
+  return overlapsAmong(page.getByTestId('gossip-graph').locator('.label > *, .tag, .title > *, .figure'));
+}
+
+/** Returns a sentence for each pair of overlapping texts. */
+function overlapsAmong(texts: Locator): Promise<string[]> {
   return texts.evaluateAll((elements) =>
     elements.flatMap((element, index) => {
       const own = element.getBoundingClientRect();

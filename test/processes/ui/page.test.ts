@@ -92,7 +92,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForText(
       page,
       'graph-legend',
-      /^Each arrow is a measured delivery.* \d+ connections known from 6 of 7 members, and no central server/,
+      /measured delivery.*\d+ connections, and no central server.*has not verified these values\. Choose a member/s,
     );
     await waitForText(page, 'trace-sentence', /^A record of (?:node-\d|shop) reaches all members in /);
     await page.locator('[data-arrow="app-1 on node-3 needs database on node-5"]').waitFor({ state: 'attached' });

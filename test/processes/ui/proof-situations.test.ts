@@ -6,6 +6,7 @@ import { desktop, phone } from './accessibility.ts';
 import { type ProxyFaults, startAlteringProxy } from './altering-proxy.ts';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.ts';
 import type { Situation } from './made-up-network.ts';
+import { overlapsInGraph } from './overlaps.ts';
 import { startStandIn } from './stand-in.ts';
 
 let browser: Browser;
@@ -21,20 +22,6 @@ async function open(nodes: number, situation: Situation, query: string, faults: 
     await standIn.close();
   });
   return page;
-}
-
-/** Returns each tag of a machine that lies over the title of a place. */
-function tagsOverTitles(page: Page): Promise<string[]> {
-  return page.getByTestId('gossip-graph').evaluate((graph) => {
-    const titles = [...graph.querySelectorAll('.place .title > *')].map((title) => title.getBoundingClientRect());
-    const isOverTitle = (tag: Element): boolean => {
-      const { left, right, top, bottom } = tag.getBoundingClientRect();
-      return titles.some(
-        (title) => left < title.right && right > title.left && top < title.bottom - 1 && bottom > title.top,
-      );
-    };
-    return [...graph.querySelectorAll('.tags > *')].filter(isOverTitle).map(({ textContent }) => textContent);
-  });
 }
 
 describe.skipIf(browserSkipReason !== '')(`The graph and the proof${browserSkipReason}`, () => {
@@ -53,13 +40,13 @@ describe.skipIf(browserSkipReason !== '')(`The graph and the proof${browserSkipR
 
   it.each<[Situation, RegExp]>([
     ['branches', /shop-graz\s+(?:only )?via graz-1.*shop-lyon\s+(?:behind a )?router/s],
-    ['healthy', /this view/],
-  ])('keeps the tags of eleven machines off the titles of their places: %s', async (situation, text) => {
+    ['four-faults', /% loss/],
+  ])('draws no text over another text, with eleven machines: %s', async (situation, text) => {
     const page = await open(11, situation, '');
     await expect.poll(() => page.getByTestId('gossip-graph').innerText(), poll).toMatch(text);
     for (const viewport of [desktop, { width: 1100, height: 800 }, phone]) {
       await page.setViewportSize(viewport);
-      await expect.poll(() => tagsOverTitles(page), poll).toEqual([]);
+      await expect.poll(() => overlapsInGraph(page), poll).toEqual([]);
     }
   });
 

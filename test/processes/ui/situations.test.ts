@@ -135,8 +135,10 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       await waitForText(page, '[data-node-name=web-1]', /up \d+ d · ports 80, 443 closed · port 22/);
       await waitForText(page, '[data-node-name=app-2] .of-memory.warning', /Last hour: from (49|50) % to [78]\d %/);
       await waitForText(page, '[data-service="kube-system/coredns"]', /0 of 2 ready/);
-      expect(await page.locator('[data-machine] .trace').allInnerTexts()).toEqual(['signs']);
-      expect(await bottomOf(page, '[data-testid=gossip-graph]')).toBeLessThan(desktop.height);
+      expect(await page.locator('[data-machine] .trace').allInnerTexts()).toContain('starts here');
+      const graph = await page.getByTestId('gossip').boundingBox();
+      expect(graph?.y).toBeGreaterThan(await bottomOf(page, '[data-cause=running-out]'));
+      expect(graph?.width).toBeGreaterThan(0.6 * desktop.width);
       const bytes = await Promise.all(files.map(transferredBytes));
       expect(bytes.reduce((sum, size) => sum + size) / 1_000).toBeLessThan(maxFirstLoadKilobytes);
       await expectReadable(page);

@@ -69,7 +69,8 @@ function gaugesOf(row: Row, { severityOf }: RowNotes): Gauge[] {
   return vitals.value.map((column): Gauge => {
     if (!hasVital(row.known.node, column))
       return { column, number: '', unit: '', note: '', share: null, severity: null, trend: null };
-    const value = row.vitals[column];
+    const isProcessCpu = column === 'cpu' && isReplica(row.known.node);
+    const value = row.vitals[column] ?? (isProcessCpu ? summaries.recentCpu(row.known.node.id) : null);
     return {
       // Decimals matter only when a disk is nearly full.
       number: value === null ? '–' : (100 * value).toFixed(value > 0.99 && value < 1 ? 1 : 0),
@@ -153,7 +154,9 @@ defineExpose({ focus: () => body.value?.querySelector<HTMLElement>('[data-row-li
   <div class="scroll">
     <table data-testid="table">
       <caption class="visually-hidden">
-        Machines. Use the arrow keys to move between rows, and Enter to open one.
+        {{
+          memberTitle
+        }}s. Use the arrow keys to move between rows, and Enter to open one.
       </caption>
       <thead>
         <tr>
@@ -268,6 +271,13 @@ th.of-disk {
   }
   th.gauge {
     width: 54px;
+  }
+  /* The last column has the margin of the panel, and among pods a value such as 89.2 MiB. */
+  th.gauge:last-child {
+    width: 66px;
+  }
+  th.of-memory:last-child {
+    width: 78px;
   }
 }
 @media (max-width: 760px) {

@@ -1,6 +1,7 @@
 <script setup lang="ts">
-/** The first screen: who reports, the members with their main values, and how the members talk. */
+/** The first screen: who reports, the live graph, and the members with their main values. */
 import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
+import { leadsFirstScreen } from '../domain/spread.ts';
 import { maxOverviewNodes } from '../domain/vitals.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
@@ -15,7 +16,10 @@ const network = useNetwork();
 const page = usePage();
 const layout = useTemplateRef('layout');
 const machinesPanel = useTemplateRef('machinesPanel');
-const isSmall = computed(() => (network.view.value?.nodes.size ?? 0) <= maxOverviewNodes);
+const count = computed(() => network.view.value?.nodes.size ?? 0);
+const form = computed(() => page.view ?? (count.value <= maxOverviewNodes ? 'list' : 'map'));
+const isSearching = computed(() => page.search.trim() !== '');
+const isGraphWide = computed(() => !isSearching.value && leadsFirstScreen(count.value));
 
 defineExpose({
   focusList: (): void => layout.value?.focusList(),
@@ -27,9 +31,13 @@ defineExpose({
   <OverviewLayout ref="layout" @focus-machines="machinesPanel?.focus()">
     <template #status><Headline /></template>
     <template #main>
-      <MachinesPanel ref="machinesPanel" :form="page.view ?? (isSmall ? 'list' : 'map')" />
+      <LiveGossip v-if="isGraphWide" />
+      <MachinesPanel v-else ref="machinesPanel" :form="form" />
       <MatchingMetrics v-if="page.search !== ''" />
     </template>
-    <template #side><LiveGossip v-if="page.search.trim() === ''" /></template>
+    <template #side>
+      <MachinesPanel v-if="isGraphWide" ref="machinesPanel" :form="form" />
+      <LiveGossip v-else-if="!isSearching" />
+    </template>
   </OverviewLayout>
 </template>

@@ -56,6 +56,13 @@ defineExpose({
   margin: 0 auto;
   padding: 12px 16px;
 }
+/* A column without panels leaves its room to the other column. */
+.overview:has(> .column:empty) {
+  grid-template-columns: minmax(0, 1fr);
+}
+.column:empty {
+  display: none;
+}
 .status {
   position: relative;
   grid-column: 1 / -1;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { blendLayouts, type GraphLayout, largePlaces, layoutGraph } from './graph-layout.ts';
-import { fitName, type Line, placeFigures, shortQuantity } from './graph-scene.ts';
-import { reseat, type Seating } from './graph-seats.ts';
+import { blendLayouts, type GraphLayout, largePlaces, layoutGraph, overlap, titleAreaOf } from './graph-layout.ts';
+import { areaOfFigure, fitName, fitNote, fitTags, type Line, placeFigures, shortQuantity } from './graph-scene.ts';
+import { boxOf, reseat, type Seating } from './graph-seats.ts';
 import type { MeshPlace } from './mesh.ts';
 
 function placeOf(key: string, size: number, fields: Partial<MeshPlace> = {}): MeshPlace {
@@ -18,7 +18,7 @@ interface Options {
 
 function layoutOf(places: readonly MeshPlace[], { width = 930, opened, seating }: Options = {}): GraphLayout {
   const folded = new Set(largePlaces(places, 60).filter((key) => key !== opened));
-  const room = { width, height: Math.min(640, width), maxHeight: 2_000, folded, opened: opened ?? null };
+  const room = { width, height: Math.min(640, width), maxHeight: 2_600, folded, opened: opened ?? null };
   return layoutGraph(places, reseat(seating ?? new Map(), places), room);
 }
 
@@ -63,6 +63,40 @@ describe.each([930, 350])('a graph that is %i pixels wide', (width) => {
   });
 });
 
+describe.each([
+  ['a phone', 348, 380],
+  ['a window of 1,000 pixels', 570, 340],
+  ['a window of 1,280 pixels', 810, 340],
+  ['a window of 1,920 pixels', 1_210, 700],
+])('on %s', (_, width, height) => {
+  it.each([1, 2, 3, 4, 6])('up to 50 machines in %i places have names, and no text overlaps another', (placeCount) => {
+    for (let count = placeCount; count <= 50; count++) {
+      const sizes = Array.from({ length: placeCount }, (_size, index) => Math.floor((count + index) / placeCount));
+      const places = placesOf(sizes);
+      // Machines that join later take the spare seats.
+      const seating = new Map(
+        reseat(new Map(), places)
+          .entries()
+          .map(([key, seats]) => [key, seats.map((id, index) => id ?? `${key}-spare-${index}`)]),
+      );
+      const layout = layoutGraph(places, seating, { width, height, maxHeight: 2_600, folded: new Set(), opened: null });
+      const ids = [...layout.spots.keys()];
+      const lines = ids.flatMap((from) =>
+        ids.slice(0, 3).map((to): Line => ({ from, to, type: 'bad', isTcp: false, figure: 'slow: 180 ms' })),
+      );
+      const boxes = [...layout.spots.values()].map(boxOf);
+      const areas = [
+        ...boxes,
+        ...layout.frames.values().map(titleAreaOf),
+        ...placeFigures(lines, layout).map(areaOfFigure),
+      ];
+      const overlapping = areas.filter((a) => areas.some((b) => a !== b && overlap(a, b)));
+      expect(overlapping, `${count} machines`).toEqual([]);
+      expect(Math.min(...boxes.map((box) => box.width)), `${count} machines`).toBeGreaterThanOrEqual(84);
+    }
+  });
+});
+
 it.each([5, 10, 75])('no machine moves when one machine joins a place of %i, or is forgotten', (size) => {
   const [first, second] = placesOf([size, size]) as [MeshPlace, MeshPlace];
   const seating = reseat(new Map(), [first, second]);
@@ -81,22 +115,12 @@ it('ten machines use the whole height of their place, and leave room for a tag b
   expect(top + height - (spots.get('p0-9')?.y ?? 0)).toBeLessThan(60);
 });
 
-it('the two zones of the demo are rings that fill their cards on the first screen', () => {
-  const places = placesOf([5, 5]);
-  const room = { width: 425, height: 300, maxHeight: 380, folded: new Set<string>(), opened: null };
-  const spots = [...layoutGraph(places, reseat(new Map(), places), room).spots.values()];
-  expect(spots.filter(({ isLabelAbove }) => isLabelAbove)).toHaveLength(6);
-  expect(Math.max(...spots.map(({ y }) => y))).toBeGreaterThan(240);
-  expect(Math.min(...spots.map(({ labelWidth }) => labelWidth))).toBeGreaterThan(75);
-  expect((spots[2]?.x ?? 0) - (spots[3]?.x ?? 0)).toBeGreaterThan(100);
-});
-
-it('the sides of a partition on the first screen leave room for a tag between two machines', () => {
-  const places = [placeOf('a', 4), placeOf('b', 4, { side: 1 })];
-  const room = { width: 400, height: 300, maxHeight: 380, folded: new Set<string>(), opened: null };
-  const { spots } = layoutGraph(places, reseat(new Map(), places), room);
-  const [upper, lower] = ['a-0', 'a-3'].map((id) => spots.get(id)?.y ?? Number.NaN);
-  expect(Math.round(Number(lower) - Number(upper))).toBeGreaterThanOrEqual(36);
+it.each([[[5]], [[10]], [[5, 6]], [[10, 10]]])('the places %j are rings on the first screen', (sizes) => {
+  const places = placesOf(sizes);
+  const room = { width: 865, height: 520, maxHeight: 2_600, folded: new Set<string>(), opened: null };
+  const { spots, height } = layoutGraph(places, reseat(new Map(), places), room);
+  expect(places.map(({ machines: [first = ''] }) => spots.get(first)?.isLabelAbove)).toEqual(sizes.map(() => true));
+  expect(height).toBe(room.height);
 });
 
 it('machines glide to their new seats when a place has no spare seat', () => {
@@ -132,6 +156,22 @@ it('a figure is left out if it would cover another figure', () => {
 it('a long name loses the name of its place first', () => {
   expect(fitName('postgres-eu-west-1a-02', 'eu-west-1a', 170)).toBe('postgres-eu-west-1a-02');
   expect(fitName('postgres-eu-west-1a-02', 'eu-west-1a', 90)).toBe('postgres…02');
+});
+
+it('a narrow label loses the age of its value, then the name of its metric, but never the value', () => {
+  expect([170, 84].map((width) => fitNote('38.4 MiB · 0.9 s', undefined, width))).toEqual([
+    '38.4 MiB · 0.9 s',
+    '38.4 MiB',
+  ]);
+  expect([170, 104, 60].map((width) => fitNote('1.25 /s', 'open_requests', width))).toEqual([
+    'open_requests: 1.25 /s',
+    'open…ests: 1.25 /s',
+    '1.25 /s',
+  ]);
+});
+
+it('a machine shows only the first tags that fit into its seat', () => {
+  expect(fitTags(['this view', 'TCP', '+12 ms'], 104)).toEqual(['this view', 'TCP']);
 });
 
 it('a label has the short unit of CPU time', () => {

@@ -4,7 +4,7 @@
  * simulated, so the graph is at rest. All lengths are CSS pixels.
  */
 import { groupBy } from '@starling/contract';
-import { type Seating, seatsInCard, seatsInDisc, seatSize, type Spot } from './graph-seats.ts';
+import { heightOfSeats, type Seating, seatsInCard, seatsInDisc, type Spot } from './graph-seats.ts';
 import type { MeshPlace } from './mesh.ts';
 
 export interface Point {
@@ -55,6 +55,7 @@ interface Cell {
 
 const cardTitleHeight = 26;
 const discTitleHeight = 36;
+const discTitleWidth = 110;
 const minDiscSize = 64;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
@@ -97,7 +98,7 @@ function cellsOf(places: readonly MeshPlace[], seating: Seating, { folded, opene
     const seats = seating.get(place.key) ?? [];
     const isFolded = folded.has(place.key);
     const weight = isFolded && opened !== null ? 1 : Math.sqrt(seats.length + 3);
-    return { place, seats, isFolded, weight, minWidth: isFolded ? 110 : seats.length > 7 ? 300 : 150 };
+    return { place, seats, isFolded, weight, minWidth: isFolded ? discTitleWidth : seats.length > 7 ? 300 : 150 };
   });
 }
 
@@ -144,8 +145,7 @@ function measureRows(rows: readonly (readonly Cell[])[], room: GraphRoom, gap: n
 
 function heightFor({ seats, isFolded }: Cell, width: number): number {
   if (isFolded) return discTitleHeight + minDiscSize;
-  const perRow = Math.max(1, Math.floor(width / seatSize.width) - 0.5);
-  return cardTitleHeight + 12 + seatSize.height * Math.ceil(seats.length / Math.max(perRow, Math.min(2, width / 72)));
+  return cardTitleHeight + 12 + heightOfSeats(seats.length, width);
 }
 
 function frameOf({ seats, isFolded }: Cell, area: Area, isTitleBelow: boolean): Frame {
@@ -171,6 +171,25 @@ export function blendLayouts(from: GraphLayout, to: GraphLayout, share: number):
       }),
     );
   return share >= 1 ? to : { ...to, spots: blend(from.spots, to.spots), frames: blend(from.frames, to.frames) };
+}
+
+/** Returns the area that the title of a place may cover. */
+export function titleAreaOf({ left, top, width, height, isFolded, isTitleBelow }: Frame): Area {
+  if (!isFolded) return { left, top, width, height: cardTitleHeight };
+  const titleWidth = Math.max(width, discTitleWidth);
+  return {
+    left: left + (width - titleWidth) / 2,
+    top: isTitleBelow ? top + height : top - discTitleHeight,
+    width: titleWidth,
+    height: discTitleHeight,
+  };
+}
+
+/** Areas that only touch do not overlap. */
+export function overlap(a: Area, b: Area): boolean {
+  const sharedWidth = Math.min(a.left + a.width, b.left + b.width) - Math.max(a.left, b.left);
+  const sharedHeight = Math.min(a.top + a.height, b.top + b.height) - Math.max(a.top, b.top);
+  return sharedWidth > 0.01 && sharedHeight > 0.01;
 }
 
 export function centreOf({ left, top, width, height }: Area): Point {

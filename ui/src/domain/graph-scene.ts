@@ -1,6 +1,15 @@
 /** Chooses the lines and texts of the graph, so that the graph stays readable with thousands of connections. */
 import { cutMiddle, formatQuantity, formatRoundTrip, formatSpan } from './format.ts';
-import { centreOf, type GraphLayout, type Point, pointOnCurve } from './graph-layout.ts';
+import {
+  type Area,
+  centreOf,
+  type GraphLayout,
+  overlap,
+  type Point,
+  pointOnCurve,
+  titleAreaOf,
+} from './graph-layout.ts';
+import { boxOf } from './graph-seats.ts';
 import type { Mesh, MeshLink } from './mesh.ts';
 
 export interface Line {
@@ -14,12 +23,15 @@ export interface Line {
   readonly figure: string;
 }
 
+export type Tag = 'starts here' | 'this view' | 'only way' | 'TCP' | 'joined';
+
 /** More lines between places would hide the way of a record, so bands replace these lines. */
 const maxCrossingLines = 50;
-const maxFigures = 8;
-/** Half the size of a figure such as `30 % loss`. */
-const figureReach = { x: 32, y: 10 } as const;
-const letterWidth = 6.9;
+/** More figures on bad lines would hide the arrows. The connections of a chosen machine list the other figures. */
+const maxFigures = { bad: 3, band: 8 } as const;
+const figureHeight = 20;
+/** The mean width of a letter in the widest usual font. The style sheet cuts a text that is wider than that. */
+const letterWidths = { name: 7.2, note: 5.7, tag: 5.6 } as const;
 
 export function linesOf({ links, paths, placeKeys }: Mesh, folded: ReadonlySet<string>, chosen: string | null): Line[] {
   const placeOf = (id: string): string => placeKeys.get(id) ?? '';
@@ -49,43 +61,63 @@ export function endOf({ spots, frames }: GraphLayout, id: string): Point | undef
   return frame === undefined ? spots.get(id) : centreOf(frame);
 }
 
-/** Returns a point on each line for its figure. A figure is left out if it would cover a label, a disc or a figure. */
-export function placeFigures(lines: readonly Line[], layout: GraphLayout): (Point & { readonly line: Line })[] {
-  const taken = [...layout.spots.values()]
-    .filter(({ labelWidth }) => labelWidth > 0)
-    .map(({ x, y, isLabelAbove }) => ({ x, y: y + (isLabelAbove ? -18 : 18), reachX: figureReach.x, reachY: 26 }));
-  const isOnDisc = ({ x, y }: Point): boolean =>
-    [...layout.frames.values()].some(
-      (frame) => frame.isFolded && Math.hypot(centreOf(frame).x - x, centreOf(frame).y - y) < frame.width / 2 + 16,
-    );
-  const isFree = ({ x, y }: Point): boolean =>
-    taken.every(
-      (box) => Math.abs(box.x - x) > box.reachX + figureReach.x || Math.abs(box.y - y) > box.reachY + figureReach.y,
-    );
-  return lines
-    .filter(({ figure }) => figure !== '')
-    .slice(0, maxFigures)
-    .flatMap((line) => {
-      const from = endOf(layout, line.from);
-      const to = endOf(layout, line.to);
-      if (from === undefined || to === undefined) return [];
-      const point = [0.5, 0.4, 0.6, 0.3, 0.7]
-        .map((share) => pointOnCurve(from, to, share))
-        .find((candidate) => isFree(candidate) && (line.type === 'bad' || !isOnDisc(candidate)));
-      if (point === undefined) return [];
-      taken.push({ ...point, reachX: figureReach.x, reachY: figureReach.y });
-      return { ...point, line };
-    });
+export interface Figure extends Point {
+  readonly line: Line;
+}
+
+/** Returns the area that a figure may cover. */
+export function areaOfFigure({ x, y, line }: Figure): Area {
+  const width = line.figure.length * letterWidths.name + 14;
+  return { left: x - width / 2, top: y - figureHeight / 2, width, height: figureHeight };
+}
+
+/** Returns a point on each line for its figure. A figure is left out if it would cover any other text, or a disc. */
+export function placeFigures(lines: readonly Line[], layout: GraphLayout): Figure[] {
+  const frames = [...layout.frames.values()];
+  const taken = [
+    ...[...layout.spots.values()].filter(({ labelWidth }) => labelWidth > 0).map(boxOf),
+    ...frames.map(titleAreaOf),
+    ...frames.filter(({ isFolded }) => isFolded),
+  ];
+  const figures: Figure[] = [];
+  for (const line of lines) {
+    const from = endOf(layout, line.from);
+    const to = endOf(layout, line.to);
+    if (line.figure === '' || from === undefined || to === undefined) continue;
+    const placedCount = figures.filter((figure) => figure.line.type === line.type).length;
+    if (placedCount >= maxFigures[line.type === 'band' ? 'band' : 'bad']) continue;
+    const figure = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8]
+      .map((share) => ({ ...pointOnCurve(from, to, share), line }))
+      .find((candidate) => !taken.some((area) => overlap(area, areaOfFigure(candidate))));
+    if (figure === undefined) continue;
+    figures.push(figure);
+    taken.push(areaOfFigure(figure));
+  }
+  return figures;
 }
 
 /** Shortens a machine's name to a width in pixels. The name of the place goes first, because the place's title has it. */
 export function fitName(name: string, place: string, width: number): string {
-  const maxLength = Math.floor(width / letterWidth);
+  const maxLength = Math.floor(width / letterWidths.name);
   if (name.length <= maxLength) return name;
   return cutMiddle(
     place.length > 2 && name !== place ? name.replace(place, '…').replace(/-?…-?/, '…') : name,
     maxLength,
   );
+}
+
+/** Shortens a text such as `38.4 MiB · 0.9 s`, which loses its age first. The name of a program's metric takes the rest. */
+export function fitNote(note: string, ownMetric: string | undefined, width: number): string {
+  const value = note.length * letterWidths.note > width ? note.replace(/ · .*/, '') : note;
+  if (ownMetric === undefined) return value;
+  const spareLetters = Math.floor(width / letterWidths.note) - value.length - 2;
+  return spareLetters < 3 ? value : `${cutMiddle(ownMetric, spareLetters)}: ${value}`;
+}
+
+/** Returns the first tags that fit side by side. */
+export function fitTags(tags: readonly string[], width: number): string[] {
+  let usedWidth = 0;
+  return tags.filter((tag) => (usedWidth += tag.length * letterWidths.tag + 12) <= width);
 }
 
 /** Returns a value with a short unit, such as `3 %` for `3 % of a CPU`, because a label has no room for a long unit. */

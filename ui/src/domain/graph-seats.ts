@@ -13,19 +13,18 @@ export interface Spot extends Point {
   /** 0 if the machine has no room for its name and value. */
   readonly labelWidth: number;
   readonly isLabelAbove: boolean;
-  /** True if tags above the machine would cover the title of its place. */
-  readonly areTagsBeside?: boolean;
 }
 
-/** The room for a machine with its name and value. */
-export const seatSize = { width: 104, height: 60 } as const;
-const minLabel = { width: 68, height: 44 } as const;
+/** The room for a machine with its name, its value and its tags. */
+export const seatSize = { width: 104, height: 68 } as const;
+const minLabelWidth = 84;
 const maxLabelWidth = 170;
-/** A label reaches this far from the centre of its machine. */
-const labelReach = 46;
-/** Tags reach this far from the centre of their machine. */
-const tagReach = 23;
-const maxRingSeats = 13;
+const labelHeight = 28;
+const tagHeight = 14;
+/** The distance between a symbol and its texts. */
+export const textGap = 4;
+const honeycombRadius = 8;
+const maxRingSeats = 25;
 const goldenAngle = Math.PI * (3 - Math.sqrt(5));
 
 export function reseat(before: Seating, places: readonly Pick<MeshPlace, 'key' | 'machines'>[]): Seating {
@@ -43,6 +42,13 @@ export function reseat(before: Seating, places: readonly Pick<MeshPlace, 'key' |
   );
 }
 
+/** Returns the area that a machine's symbol, label and tags may cover. The boxes of two named seats never overlap. */
+export function boxOf({ x, y, radius, labelWidth, isLabelAbove }: Spot): Area {
+  const gap = radius + textGap;
+  const top = y - gap - (isLabelAbove ? labelHeight : tagHeight);
+  return { left: x - labelWidth / 2, top, width: labelWidth, height: 2 * gap + labelHeight + tagHeight };
+}
+
 /** Returns the seats of a folded place, which fill its disc like the seeds of a sunflower. */
 export function seatsInDisc(count: number, { left, top, width }: Area): Spot[] {
   const step = (0.47 * width) / Math.sqrt(count + 1);
@@ -51,7 +57,8 @@ export function seatsInDisc(count: number, { left, top, width }: Area): Spot[] {
     y: top + width / 2 + step * Math.sqrt(index + 0.5) * Math.sin(index * goldenAngle),
     radius: Math.min(7, 0.48 * step),
     labelWidth: 0,
-    isLabelAbove: false,
+    // A tag stands opposite the label, and so points to the centre of the disc, away from the title.
+    isLabelAbove: Math.sin(index * goldenAngle) < 0,
   }));
 }
 
@@ -59,68 +66,111 @@ export function seatsInDisc(count: number, { left, top, width }: Area): Spot[] {
 export function seatsInCard(count: number, area: Area): Spot[] {
   const honeycomb = seatsInHoneycomb(count, area);
   const ring = count <= maxRingSeats ? seatsOnRing(count, area) : [];
-  // A small place accepts shorter names on its ring, because the spare seat would take a whole row of a honeycomb.
-  const wantedWidth = Math.min((count <= 6 ? 0.72 : 0.85) * seatSize.width, honeycomb[0]?.labelWidth ?? 0);
-  const seats = (ring[0]?.labelWidth ?? 0) >= Math.max(minLabel.width, wantedWidth) ? ring : honeycomb;
-  return seats.map((seat) => ({ ...seat, areTagsBeside: !seat.isLabelAbove && seat.y - area.top < tagReach }));
+  const wantedWidth = Math.min(0.9 * seatSize.width, honeycomb[0]?.labelWidth ?? 0);
+  return (ring[0]?.labelWidth ?? 0) >= Math.max(minLabelWidth, wantedWidth) ? ring : honeycomb;
+}
+
+/** Returns the height at which an open place of this width names all its machines. */
+export function heightOfSeats(count: number, width: number): number {
+  // A narrow place accepts shorter names, because a single column would be twice as high.
+  const columns = Math.max(1, Math.floor(width / seatSize.width), Math.min(2, Math.floor(width / minLabelWidth)));
+  return seatSize.height * (1 + honeycombRowOf(count - 1, columns));
 }
 
 /** The labels point outwards. The last seat, which is the spare seat, is in the centre. */
 function seatsOnRing(count: number, { left, top, width, height }: Area): Spot[] {
   const rimCount = count < 3 ? count : count - 1;
-  const halfHeight = rimCount < 3 ? 0 : Math.min(height / 2 - labelReach, 40 * rimCount);
-  const halfWidth =
-    rimCount < 2 ? 0 : Math.min(width / 2 - Math.min(70, width / (rimCount < 3 ? 4 : 5.6)), 50 * rimCount);
-  if (halfHeight < 0 || height < minLabel.height) return [];
-  // No seat is at the bottom of a ring, and only an odd number has a seat at the top, so the ring is stretched to the whole height.
-  const depth = rimCount < 3 ? 1 : Math.cos(Math.PI / rimCount);
-  const peak = rimCount % 2 === 0 ? depth : 1;
-  const rim = Array.from({ length: rimCount }, (_, index) => {
-    const angle = (2 * Math.PI * (index - (rimCount % 2 === 0 ? 0.5 : 0))) / rimCount;
-    const across = halfWidth * Math.sin(angle);
-    // Two neighbours at the top or bottom of a narrow ring move apart, so that their labels do not touch.
-    const minAcross = Math.abs(across) < 1 ? 0 : Math.min(halfWidth, seatSize.width / 2);
-    const x = Math.sign(across) * Math.max(Math.abs(across), minAcross);
-    return { x, y: halfHeight * ((2 * (peak - Math.cos(angle))) / (peak + depth) - 1) };
+  const radius = height > 4 * seatSize.height ? 11 : 9;
+  const margin = Math.min(maxLabelWidth / 2, Math.max(seatSize.width / 2 - 4, width / 7));
+  const halfWidth = Math.min(width / 2 - margin, Math.max(150, 55 * rimCount));
+  const halfHeight = Math.min(height / 2 - radius - textGap - labelHeight, 45 * rimCount);
+  if (halfWidth < 0 || halfHeight < 0) return [];
+  const points = [...pointsOnEllipse(rimCount, halfWidth, halfHeight), { x: 0, y: 0 }].slice(0, count);
+  const seats = points.map(({ x, y }) => ({
+    x: left + width / 2 + x,
+    y: top + height / 2 + y,
+    radius,
+    labelWidth: 0,
+    isLabelAbove: y < -1,
+  }));
+  const labelWidth = Math.min(
+    maxLabelWidth,
+    width - 2 * Math.max(...points.map(({ x }) => Math.abs(x))),
+    widestLabel(seats),
+  );
+  return seats.map((seat) => ({ ...seat, labelWidth }));
+}
+
+/** Returns the smallest horizontal distance between two seats whose boxes share some height. */
+function widestLabel(seats: readonly Spot[]): number {
+  const boxes = seats.map(boxOf);
+  const distances = boxes.flatMap((a) =>
+    boxes
+      .filter((b) => a !== b && a.top < b.top + b.height && b.top < a.top + a.height)
+      .map((b) => Math.abs(a.left - b.left)),
+  );
+  return Math.min(...distances);
+}
+
+/**
+ * Returns points around the origin that fill an ellipse. Their distance is measured in seats, so the points are closer
+ * together at the sides, where labels stand above each other, than at the top and the bottom.
+ */
+function pointsOnEllipse(count: number, halfWidth: number, halfHeight: number): Point[] {
+  if (count < 3)
+    return Array.from({ length: count }, (_, index) => ({ x: (2 * index - (count - 1)) * halfWidth, y: 0 }));
+  const steps = 720;
+  const pointAt = (step: number): Point => {
+    const angle = (2 * Math.PI * step) / steps;
+    return { x: Math.sin(angle), y: -Math.cos(angle) };
+  };
+  let length = 0;
+  const lengths = Array.from({ length: steps }, (_, step) => {
+    const { x, y } = pointAt(step + 0.5);
+    length += Math.max((halfWidth * Math.abs(y)) / seatSize.width, (halfHeight * Math.abs(x)) / seatSize.height);
+    return length;
   });
-  const isLabelAbove = ({ y }: Point): boolean => y < -1;
-  const collide = (a: Point, b: Point): boolean =>
-    a !== b && Math.abs(a.y - b.y) < (isLabelAbove(a) === isLabelAbove(b) ? labelReach + 4 : 24);
-  const widths = rim.flatMap((a) => [
-    width - 2 * Math.abs(a.x),
-    ...rim.filter((b) => collide(a, b)).map((b) => Math.abs(a.x - b.x)),
-  ]);
-  const labelWidth = Math.min(maxLabelWidth, ...widths);
-  return [...rim, { x: 0, y: 0 }].slice(0, count).map((point) => ({
-    x: left + width / 2 + point.x,
-    y: top + height / 2 + point.y - (rimCount < 3 ? labelReach / 3 : 0),
-    radius: labelWidth > 120 ? 11 : 9,
-    labelWidth,
-    isLabelAbove: isLabelAbove(point),
+  // An odd number of points has one at the top, and an even number has two.
+  const points = Array.from({ length: count }, (_, index) => {
+    const share = ((index + count - (count % 2 === 0 ? 0.5 : 0)) % count) / count;
+    return pointAt(lengths.findIndex((reached) => reached > share * length));
+  });
+  const right = Math.max(...points.map(({ x }) => Math.abs(x)));
+  const upper = Math.min(...points.map(({ y }) => y));
+  const lower = Math.max(...points.map(({ y }) => y));
+  return points.map(({ x, y }) => ({
+    x: (halfWidth * x) / right,
+    y: halfHeight * ((2 * (y - upper)) / (lower - upper) - 1),
   }));
 }
 
-/** Every second row has one seat less. The seats are in reading order, so the names are sorted. */
-function seatsInHoneycomb(count: number, { left, top, width, height }: Area): Spot[] {
-  const rowOf = (index: number, columns: number): number =>
-    columns === 1 ? index : 2 * Math.floor(index / (2 * columns - 1)) + Number(index % (2 * columns - 1) >= columns);
-  const rowsFor = (columns: number): number => 1 + rowOf(count - 1, columns);
-  const roomFor = (columns: number): number =>
-    Math.min(width / columns / seatSize.width, height / rowsFor(columns) / seatSize.height);
-  let columns = 1;
-  for (let more = 2; more <= count; more++) if (roomFor(more) > roomFor(columns)) columns = more;
-  const across = width / columns;
-  const down = height / rowsFor(columns);
-  const isNamed = across >= minLabel.width && down >= minLabel.height;
+/** Every second row has one seat less. */
+function honeycombRowOf(index: number, columns: number): number {
+  if (columns === 1) return index;
   const seatsInTwoRows = 2 * columns - 1;
+  return 2 * Math.floor(index / seatsInTwoRows) + Number(index % seatsInTwoRows >= columns);
+}
+
+/** The seats are in reading order, so the names are sorted. */
+function seatsInHoneycomb(count: number, { left, top, width, height }: Area): Spot[] {
+  const boxHeight = 2 * (honeycombRadius + textGap) + labelHeight + tagHeight;
+  const grids = Array.from({ length: Math.max(1, count) }, (_, index) => {
+    const columns = index + 1;
+    const across = width / columns;
+    const down = height / (1 + honeycombRowOf(count - 1, columns));
+    const isNamed = across >= minLabelWidth && down >= boxHeight;
+    return { columns, across, down, isNamed, room: Math.min(across / seatSize.width, down / seatSize.height) };
+  });
+  const { columns, across, down, isNamed } = grids.reduce((best, grid) =>
+    (Number(grid.isNamed) - Number(best.isNamed) || grid.room - best.room) > 0 ? grid : best,
+  );
   return Array.from({ length: count }, (_, index) => {
-    const position = index % seatsInTwoRows;
+    const position = index % (2 * columns - 1);
     const isShortRow = position >= columns;
-    const row = rowOf(index, columns);
     return {
       x: left + across * (isShortRow ? position - columns + 1 : position + 0.5),
-      y: top + down * row + (isNamed ? Math.min(down / 2 - 6, down - labelReach + 8) : down / 2),
-      radius: Math.max(1, Math.min(7, 0.25 * Math.min(across, down))),
+      y: top + down * (honeycombRowOf(index, columns) + 0.5) - (isNamed ? (labelHeight - tagHeight) / 2 : 0),
+      radius: Math.max(1, Math.min(honeycombRadius, 0.25 * Math.min(across, down))),
       labelWidth: isNamed ? Math.min(maxLabelWidth, across) : 0,
       isLabelAbove: false,
     };

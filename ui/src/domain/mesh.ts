@@ -147,11 +147,11 @@ function lossFigure(ratio: number): string {
   return `${Math.round(100 * ratio)} % loss`;
 }
 
-/** Returns a text such as `31 % loss` or `180 ms`. */
+/** Returns a text such as `31 % loss` or `slow: 180 ms`. A bare time would look like the delay of a record. */
 function faultFigure(link: GossipedLinks['badLinks'][number]): string {
   if (link.fault === 'loss' && link.lossRatio !== undefined) return lossFigure(link.lossRatio);
   if (link.fault === 'delay' && link.roundTripSeconds !== undefined)
-    return formatQuantity(link.roundTripSeconds, 's', '');
+    return `slow: ${formatQuantity(link.roundTripSeconds, 's', '')}`;
   if (link.fault === 'cut') return 'unreachable';
   return link.fault === 'mtu' ? 'drops large packets' : printable(link.fault);
 }

@@ -11,6 +11,11 @@ const maxPlayMs = 2_500;
 /** The eye cannot follow the ways into more places at once. */
 const maxEntries = 5;
 
+/** Returns true if the graph gets the wide column. One member has no graph, and a larger network gets a map and a curve. */
+export function leadsFirstScreen(memberCount: number): boolean {
+  return memberCount > 1 && memberCount <= maxReporters;
+}
+
 export interface Hop {
   readonly from: string;
   readonly to: string;

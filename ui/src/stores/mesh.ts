@@ -9,8 +9,8 @@ import { usePoll } from './poll.ts';
 
 export interface ShownMesh {
   readonly mesh: ComputedRef<Mesh | null>;
-  /** How many nodes have told their connections; 0 until the gateway has answered. */
-  readonly reporters: ComputedRef<number>;
+  /** How many running members have not told their connections; 0 until the gateway has answered. */
+  readonly unaskedCount: ComputedRef<number>;
 }
 
 const intervalMs = 5_000;
@@ -41,5 +41,10 @@ export function useMesh(isShown: () => boolean): ShownMesh {
     const sides = (page.pastMs === null ? network.disagreement.value?.sides : null) ?? [];
     return meshOf({ view, reports: reports.value, gossiped, sides, formerPlaces: before?.places });
   });
-  return { mesh, reporters: computed(() => new Set(reports.value.map(({ id }) => id)).size) };
+  const unaskedCount = computed(() => {
+    const asked = new Set(reports.value.map(({ id }) => id));
+    const members = asked.size === 0 ? [] : [...(network.view.value?.nodes.values() ?? [])];
+    return members.filter(({ node }) => node.state === 'alive' && !asked.has(node.id)).length;
+  });
+  return { mesh, unaskedCount };
 }

@@ -6,6 +6,7 @@
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { useElementSize } from '@vueuse/core';
 import { largePlaces, layoutGraph } from '../../domain/graph-layout.ts';
+import { legendOf } from '../../domain/graph-legend.ts';
 import { linesOf, placeFigures } from '../../domain/graph-scene.ts';
 import { reseat, type Seating } from '../../domain/graph-seats.ts';
 import type { Mesh } from '../../domain/mesh.ts';
@@ -16,6 +17,7 @@ import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import { steadyComputed } from '../../stores/steady.ts';
 import { GraphCanvas } from './graph-canvas.ts';
+import GraphLegend from './GraphLegend.vue';
 import MachineLabel from './MachineLabel.vue';
 import { readPalette } from './node-symbol.ts';
 import PlaceTitle from './PlaceTitle.vue';
@@ -25,11 +27,10 @@ const props = defineProps<{
   mesh: Mesh;
   trace: Trace | null;
   height: number;
-  maxHeight: number;
   /** Large places are folded if the network has more machines. */
   maxNames: number;
-  /** The small graph has no room for the delay at each machine of the route. */
-  showsDelays: boolean;
+  /** The number of running members that have not told their connections. */
+  unaskedCount: number;
   selected: string | null;
 }>();
 const emit = defineEmits<{ select: [id: string] }>();
@@ -46,6 +47,8 @@ const places = steadyComputed(() => props.mesh.places);
 const hinges = steadyComputed(() => (network.view.value === null ? [] : hingesOf(props.mesh, network.view.value)));
 const looks = useMachineLooks(() => props.mesh, places, hinges);
 
+/** The graph grows up to this height to name its machines. */
+const maxHeight = 2_600;
 const openedKey = ref<string | null>(null);
 const large = computed(() => largePlaces(places.value, props.maxNames));
 const opened = computed(() => large.value.find((key) => key === openedKey.value) ?? null);
@@ -53,7 +56,7 @@ const folded = computed(() => new Set(large.value.filter((key) => key !== opened
 const seating = computed<Seating>((before) => reseat(before ?? new Map(), places.value));
 const layout = useGlidingLayout(
   computed(() => {
-    const room = { width: width.value, height: props.height, maxHeight: props.maxHeight };
+    const room = { width: width.value, height: props.height, maxHeight };
     return layoutGraph(places.value, seating.value, { ...room, folded: folded.value, opened: opened.value });
   }),
   width,
@@ -70,9 +73,9 @@ const route = computed(() => new Set(routeIds.value));
 const arrived = steadyComputed(
   () => props.trace?.arrivals.filter(({ delaySeconds }) => delaySeconds <= playedSeconds.value) ?? [],
 );
-/** What the played record means for each machine that has it, in the order of the arrivals. */
-const traceNotes = computed(() => {
-  const notes = new Map(props.trace === null ? [] : [[props.trace.origin, 'signs']]);
+/** The delay of the played record at each machine that has it, in the order of the arrivals. The origin has no delay. */
+const delays = computed(() => {
+  const notes = new Map(props.trace === null ? [] : [[props.trace.origin, '']]);
   for (const { node, delaySeconds } of arrived.value)
     notes.set(node, `${delaySeconds < 0.001 ? '' : '+'}${delayText(delaySeconds)}`);
   return notes;
@@ -81,19 +84,24 @@ const traceNotes = computed(() => {
 const groups = computed(() =>
   places.value.map((place) => {
     const isFolded = folded.value.has(place.key);
-    const first = [...traceNotes.value].find(([id]) => place.machines.includes(id));
+    const first = [...delays.value].find(([id]) => place.machines.includes(id));
     const labels = place.machines.flatMap((id) => {
       const look = looks.value.get(id);
       const spot = layout.value.spots.get(id);
-      const hasNote = id === props.trace?.origin || (route.value.has(id) && !isFolded && props.showsDelays);
-      if (look === undefined || spot === undefined || (isFolded && !hasNote && look.style.role === null)) return [];
-      return { id, look, spot, traceNote: hasNote ? (traceNotes.value.get(id) ?? '') : '' };
+      const isOrigin = id === props.trace?.origin;
+      if (look === undefined || spot === undefined || (isFolded && !isOrigin)) return [];
+      return { id, look, spot, isOrigin, delay: route.value.has(id) ? (delays.value.get(id) ?? '') : '' };
     });
     const hinge = hinges.value.find((candidate) => candidate.place === place.name && place.side === 0);
-    const arrival = first === undefined || first[0] === props.trace?.origin ? '' : first[1];
+    const arrival = first?.[1] ?? '';
     return { place, labels, hinge: looks.value.get(hinge?.machine ?? '')?.name ?? '', arrival };
   }),
 );
+
+const legend = steadyComputed(() => ({
+  entries: legendOf({ mesh: props.mesh, lines: lines.value, trace: props.trace, members: [...looks.value.values()] }),
+  hasOwnMetrics: looks.value.values().some(({ ownMetric }) => ownMetric !== undefined),
+}));
 
 /** Depends on the colour scheme, because the colours are read from the style sheet. */
 const palette = computed(() => ({ scheme: page.colourScheme, ...readPalette() }));
@@ -101,7 +109,7 @@ const styleList = steadyComputed(() => [...looks.value].map(([id, { style }]) =>
 const scene = computed(() => ({
   layout: layout.value,
   lines: lines.value,
-  styles: new Map(styleList.value.map(([id, style]) => [id, { ...style, isReached: traceNotes.value.has(id) }])),
+  styles: new Map(styleList.value.map(([id, style]) => [id, { ...style, isReached: delays.value.has(id) }])),
   hops: hops.value,
   route: route.value,
   lostPlaces: places.value.flatMap(({ key, isOutOfReach }) => (isOutOfReach ? key : [])),
@@ -163,6 +171,7 @@ onBeforeUnmount(() => canvas.value?.destroy());
       >
     </template>
   </div>
+  <GraphLegend v-bind="legend" :unasked-count="unaskedCount" />
 </template>
 
 <style scoped>

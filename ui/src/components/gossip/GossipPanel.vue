@@ -2,9 +2,8 @@
 /** How the machines talk: one record after the other spreads among them. The first screen and the page "Network" show it. */
 import { computed, defineAsyncComponent, useTemplateRef, watchPostEffect } from 'vue';
 import { useElementSize, useWindowSize } from '@vueuse/core';
-import { formatCount } from '../../domain/format.ts';
 import type { Mesh } from '../../domain/mesh.ts';
-import { slowdownOf, type Trace } from '../../domain/spread.ts';
+import type { Trace } from '../../domain/spread.ts';
 import { usePlugIn } from '../../plug-in.ts';
 import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
@@ -20,8 +19,8 @@ const props = defineProps<{
   others: number;
   sentence: string;
   mesh: Mesh | null;
-  /** The number of nodes whose connections are known. */
-  reporters: number;
+  /** The number of running members that have not told their connections. */
+  unaskedCount: number;
   selected?: string | null;
   isFullPage?: boolean;
 }>();
@@ -37,40 +36,18 @@ watchPostEffect((onCleanup) => {
   onCleanup(() => (page.hasGraph = false));
 });
 
-const hasProgramNumbers = computed(() =>
-  [...(network.view.value?.nodes.values() ?? [])].some(({ firstMetric }) => firstMetric !== undefined),
-);
-
 const sentenceSize = useElementSize(useTemplateRef<HTMLElement>('sentenceLine'));
 /** The sentence never shrinks, because the graph below it would jump whenever a long name wraps. */
 const sentenceHeight = computed<number>((before) => Math.max(before ?? 0, sentenceSize.height.value));
 
 const room = computed(() => {
-  if (!props.isFullPage)
-    return { height: count.value <= 3 ? 200 : count.value <= 6 ? 260 : 300, maxHeight: 380, maxNames: 16 };
-  const fitting = Math.min(viewport.height.value - 250, viewport.width.value, 300 + 40 * count.value, 800);
+  // The bars, the sentence and the legend share the window with the graph, and on the first screen the headline does too.
+  const spareHeight = viewport.height.value - (props.isFullPage ? 250 : 370);
+  const fitting = Math.min(spareHeight, viewport.width.value, 240 + 40 * count.value, 800);
   // The height changes in steps, because the window of a phone changes its height while the user scrolls.
-  const height = Math.max(340, 20 * Math.floor(fitting / 20));
+  const height = Math.max(300, 20 * Math.floor(fitting / 20));
   // A phone folds places sooner, so that the way of a record fits on its screen.
-  return { height, maxHeight: 2_000, maxNames: viewport.width.value < 600 ? 24 : 60 };
-});
-
-const legend = computed(() => {
-  if (props.mesh === null) return '';
-  const { trace, reporters, mesh } = props;
-  const slowdown = trace === null ? 1 : slowdownOf(trace);
-  const connections = `${formatCount(mesh.links.length)} ${mesh.links.length === 1 ? 'connection' : 'connections'}`;
-  const source =
-    reporters < count.value ? ` known from ${reporters} of ${formatCount(count.value)} ${noun.value}s` : '';
-  const dashes = mesh.links.some(({ tcpReason }) => tcpReason !== null) ? ' Dashed lines use TCP.' : '';
-  return [
-    trace !== null && `Each arrow is a measured delivery${slowdown > 1 ? `, played ${slowdown} times slower` : ''}.`,
-    reporters > 0 && `Grey lines: ${connections}${source}, and no central server.${dashes}`,
-    `Values: ${network.metric.value?.title ?? 'none'}, and their age in this view.`,
-    hasProgramNumbers.value && 'A program shows its own metric.',
-  ]
-    .filter(Boolean)
-    .join(' ');
+  return { height, maxNames: viewport.width.value < 600 ? 24 : 60 };
 });
 </script>
 
@@ -99,13 +76,12 @@ const legend = computed(() => {
           v-bind="room"
           :mesh="mesh"
           :trace="trace"
-          :shows-delays="isFullPage"
+          :unasked-count="unaskedCount"
           :selected="selected ?? null"
           @select="(id) => emit('select', id)"
         />
       </div>
       <ReachCurve v-else-if="trace !== null" :trace="trace" :others="others" />
-      <p class="legend panel-text small secondary" data-testid="graph-legend">{{ legend }}</p>
     </template>
   </section>
 </template>
@@ -117,9 +93,5 @@ const legend = computed(() => {
 }
 .room {
   margin: 8px 12px 4px;
-}
-/* The legend keeps its height, so that nothing below it moves with each trace. */
-.room + .legend {
-  min-height: 48px;
 }
 </style>

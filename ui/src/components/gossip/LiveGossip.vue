@@ -11,7 +11,7 @@ const network = useNetwork();
 const page = usePage();
 const { trace, others, sentence } = useTrace();
 // The first screen of a large network has a map of the machines already, and gets a curve, which costs far less.
-const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) <= maxReporters);
+const { mesh, unaskedCount } = useMesh(() => (network.view.value?.nodes.size ?? 0) <= maxReporters);
 </script>
 
 <template>
@@ -20,7 +20,7 @@ const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) 
     :sentence="sentence"
     :mesh="mesh"
     :others="others"
-    :reporters="reporters"
+    :unasked-count="unaskedCount"
     @select="(id) => (page.node = id)"
   />
 </template>

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** The name and value of a machine in the graph, and its tags. Without room, the name appears when the machine is chosen. */
 import { computed, defineAsyncComponent } from 'vue';
-import { fitName } from '../../domain/graph-scene.ts';
-import type { Spot } from '../../domain/graph-seats.ts';
+import { fitName, fitNote, fitTags } from '../../domain/graph-scene.ts';
+import { type Spot, textGap } from '../../domain/graph-seats.ts';
 import { usePage } from '../../stores/page.ts';
+import GraphTag from './GraphTag.vue';
 import type { MachineLook } from './use-machine-looks.ts';
 
 const AlteredMark = defineAsyncComponent(() => import('../machine/AlteredMark.vue'));
@@ -13,7 +14,10 @@ const props = defineProps<{
   look: MachineLook;
   spot: Spot;
   place: string;
-  traceNote: string;
+  /** True if the machine has signed the played record. */
+  isOrigin: boolean;
+  /** When the played record arrived. It may be empty. */
+  delay: string;
   isFolded: boolean;
   isChosen: boolean;
 }>();
@@ -21,21 +25,25 @@ const emit = defineEmits<{ select: []; point: [isPointed: boolean] }>();
 const page = usePage();
 const address = computed(() => page.addressOf(props.id));
 const isShown = computed(() => props.isChosen || props.spot.labelWidth > 0);
-/** The name of a program's metric leaves this many pixels for the value, but keeps at least eight letters. */
-const valueWidth = 40;
-const note = computed(() => {
-  const { ownMetric, note: value } = props.look;
-  if (ownMetric === undefined) return value;
-  const width = props.isChosen ? Infinity : Math.max(56, props.spot.labelWidth - valueWidth);
-  return `${fitName(ownMetric, '', width)}: ${value}`;
+const width = computed(() => (props.isChosen ? Infinity : props.spot.labelWidth));
+/** Without room for names, only the origin gets a tag. Rings still mark the other roles. */
+const tags = computed(() => {
+  const origin = props.isOrigin ? ['starts here'] : [];
+  const all = [...origin, ...props.look.tags, ...(props.delay === '' ? [] : [props.delay])];
+  return props.spot.labelWidth > 0 ? fitTags(all, width.value) : origin;
 });
 </script>
 
 <template>
   <div
     class="machine"
-    :class="{ above: spot.isLabelAbove, beside: spot.areTagsBeside, chosen: isChosen }"
-    :style="{ left: `${spot.x}px`, top: `${spot.y}px`, '--gap': `${spot.radius + 4}px` }"
+    :class="{ above: spot.isLabelAbove, chosen: isChosen }"
+    :style="{
+      left: `${spot.x}px`,
+      top: `${spot.y}px`,
+      '--gap': `${spot.radius + textGap}px`,
+      '--width': `${spot.labelWidth}px`,
+    }"
     :data-machine="look.name"
   >
     <a
@@ -48,13 +56,14 @@ const note = computed(() => {
       @focus="emit('point', true)"
       @blur="emit('point', false)"
     >
-      <strong>{{ isChosen || !isShown ? look.name : fitName(look.name, place, spot.labelWidth) }}</strong>
-      <span v-if="isShown" :class="look.style.state === 'alive' ? 'secondary' : look.style.state">{{ note }}</span>
+      <strong>{{ isShown ? fitName(look.name, place, width) : look.name }}</strong>
+      <span v-if="isShown" :class="look.style.state === 'alive' ? 'secondary' : look.style.state">{{
+        fitNote(look.note, look.ownMetric, width)
+      }}</span>
       <AlteredMark v-for="mark in isShown ? look.marks : []" :key="mark" :text="mark" />
     </a>
-    <span v-if="traceNote !== '' || look.tags.length > 0" class="tags">
-      <span v-for="tag in look.tags" :key="tag" :class="{ warning: tag === 'only way' }">{{ tag }}</span>
-      <span v-if="traceNote !== ''" class="trace">{{ traceNote }}</span>
+    <span v-if="tags.length > 0" class="tags">
+      <GraphTag v-for="tag in tags" :key="tag" :text="tag" :is-delay="tag === delay" />
     </span>
   </div>
 </template>
@@ -85,7 +94,10 @@ const note = computed(() => {
   display: block;
   width: fit-content;
   margin: 0 auto;
+  max-width: var(--width);
   padding: 0 2px;
+  overflow: hidden;
+  text-overflow: ellipsis;
   border-radius: var(--radius);
   background: color-mix(in srgb, var(--background) 80%, transparent);
 }
@@ -97,6 +109,9 @@ const note = computed(() => {
 strong {
   font-weight: 600;
 }
+.chosen .label > :not(.altered) {
+  max-width: none;
+}
 .chosen .label {
   background: var(--background);
   color: var(--accent);
@@ -106,7 +121,6 @@ strong {
   z-index: 1;
   display: flex;
   gap: 2px;
-  font-size: 10px;
   pointer-events: none;
 }
 .above .label {
@@ -116,28 +130,5 @@ strong {
 .above .tags {
   top: var(--gap);
   bottom: auto;
-}
-/* The tags stand on the right of the symbol, and the note of the trace on its left. */
-.beside .tags {
-  bottom: -7px;
-  left: var(--gap);
-  height: 14px;
-  transform: none;
-}
-.beside .trace {
-  position: absolute;
-  right: calc(100% + 2 * var(--gap));
-}
-.tags > * {
-  padding: 0 5px;
-  border-radius: 7px;
-  background: var(--text-secondary);
-  color: var(--surface);
-}
-.tags > .warning {
-  background: var(--suspect);
-}
-.tags > .trace {
-  background: var(--accent);
 }
 </style>

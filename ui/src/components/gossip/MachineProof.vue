@@ -54,7 +54,7 @@ const total = computed(() => props.mesh.attachments.get(props.nodeId)?.connectio
           {{ peer }} <span class="secondary">{{ text }}</span>
         </li>
         <li v-if="total > connections.length" class="secondary">
-          The gateway knows {{ connections.length }} of this machine’s {{ total }} connections.
+          The gateway knows {{ connections.length }} of its {{ total }} connections.
         </li>
       </ul>
     </div>

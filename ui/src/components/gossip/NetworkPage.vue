@@ -10,7 +10,6 @@ import { useNetwork } from '../../stores/network.ts';
 import { usePage } from '../../stores/page.ts';
 import { steadyComputed } from '../../stores/steady.ts';
 import { useTrace } from '../../stores/trace.ts';
-import MetricLegend from '../MetricLegend.vue';
 import MetricMenu from '../MetricMenu.vue';
 import GossipPanel from './GossipPanel.vue';
 import ReachCurve from './ReachCurve.vue';
@@ -21,7 +20,7 @@ const MachineProof = defineAsyncComponent(() => import('./MachineProof.vue'));
 const network = useNetwork();
 const page = usePage();
 const { memberNoun: noun, memberTitle } = network;
-const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) > 1);
+const { mesh, unaskedCount } = useMesh(() => (network.view.value?.nodes.size ?? 0) > 1);
 const answers = computed(() => (mesh.value && network.view.value ? answersOf(mesh.value, network.view.value) : []));
 
 const selected = ref<string | null>(null);
@@ -62,12 +61,11 @@ const rows = computed(() => [
       :sentence="sentence"
       :mesh="mesh"
       :others="others"
-      :reporters="reporters"
+      :unasked-count="unaskedCount"
       :selected="selected"
       is-full-page
       @select="select"
     >
-      <MetricLegend class="colours small" />
       <MetricMenu :title="`Show on each ${noun}`" noun="value" />
     </GossipPanel>
     <div class="stack">
@@ -153,9 +151,6 @@ tbody :is(th, td:nth-child(3)) {
   .network {
     grid-template-columns: minmax(0, 1fr);
     padding: 8px;
-  }
-  .colours {
-    display: none;
   }
 }
 </style>

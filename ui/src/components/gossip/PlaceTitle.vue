@@ -93,7 +93,7 @@ const style = computed(() => {
   left: 50%;
   display: grid;
   width: max-content;
-  max-width: max(100%, 130px);
+  max-width: max(100%, 110px);
   padding: 0;
   text-align: center;
   transform: translateX(-50%);

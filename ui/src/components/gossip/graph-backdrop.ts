@@ -1,4 +1,4 @@
-/** Draws what lies below the machines and their connections: the bands, the places, and the deliveries of a record. */
+/** Draws what lies below the machines and their connections: the bands, the places, the bad links, and the deliveries of a record. */
 import { type GraphLayout, type Point, pointOnCurve } from '../../domain/graph-layout.ts';
 import { endOf, type Line } from '../../domain/graph-scene.ts';
 import type { Hop } from '../../domain/spread.ts';
@@ -22,11 +22,7 @@ export function drawBackdrop(ctx: CanvasRenderingContext2D, scene: Scene): void 
   const { layout, palette } = scene;
   ctx.save();
   Object.assign(ctx, { globalAlpha: 1, lineCap: 'round', lineJoin: 'round', lineWidth: 8, strokeStyle: palette.ring });
-  for (const { from, to } of scene.lines.filter(({ type }) => type === 'band')) {
-    const start = endOf(layout, from);
-    const end = endOf(layout, to);
-    if (start && end) strokeCurve(ctx, (share) => pointOnCurve(start, end, share), 1);
-  }
+  strokeLines(ctx, scene, 'band');
   for (const [key, { left, top, width, height, isFolded }] of layout.frames) {
     const isLost = scene.lostPlaces.includes(key);
     Object.assign(ctx, { lineWidth: 1, fillStyle: palette.place });
@@ -38,9 +34,20 @@ export function drawBackdrop(ctx: CanvasRenderingContext2D, scene: Scene): void 
     ctx.stroke();
   }
   ctx.setLineDash([]);
+  // A bad link gets a pale underlay, on which the arrows stay clear.
+  Object.assign(ctx, { lineWidth: 6, strokeStyle: palette.badLink });
+  strokeLines(ctx, scene, 'bad');
   Object.assign(ctx, { strokeStyle: palette.accent, fillStyle: palette.accent });
   for (const hop of scene.hops) drawHop(ctx, hop, scene);
   ctx.restore();
+}
+
+function strokeLines(ctx: CanvasRenderingContext2D, { lines, layout }: Scene, type: Line['type']): void {
+  for (const { from, to } of lines.filter((line) => line.type === type)) {
+    const start = endOf(layout, from);
+    const end = endOf(layout, to);
+    if (start && end) strokeCurve(ctx, (share) => pointOnCurve(start, end, share), 1);
+  }
 }
 
 /** A delivery under way ends in a dot, and a finished delivery in an arrowhead. */
@@ -57,7 +64,7 @@ function drawHop(ctx: CanvasRenderingContext2D, { from, to, share }: Hop, { layo
   const tipShare = Math.max(0, 1 - (end.radius + 3) / length);
   const baseShare = share < 1 ? share : tipShare - headLength / length;
   ctx.lineWidth = isMain ? 2.2 : 1.2;
-  ctx.globalAlpha = isMain ? 1 : share < 1 ? 0.6 : end.labelWidth > 0 ? 0.4 : 0.22;
+  ctx.globalAlpha = isMain ? 1 : share < 1 || end.labelWidth > 0 ? 0.6 : 0.22;
   strokeCurve(ctx, pointAt, baseShare);
   const base = pointAt(baseShare);
   const tip = pointAt(tipShare);

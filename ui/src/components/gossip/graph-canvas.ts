@@ -91,11 +91,10 @@ function edgesOf({ lines, palette }: Scene): Edge[] {
   const looks = {
     plain: { color: palette.edge, opacity: lines.length > manyLines ? 0.25 : 0.35, width: 1 },
     marked: { color: palette.text, opacity: 0.6, width: 1.2 },
-    bad: { color: palette.states.suspect, opacity: 1, width: 2.4 },
   };
   return lines.flatMap(({ from, to, type, isTcp }) => {
     if (type === 'band') return [];
-    const { color, opacity, width } = looks[type];
+    const { color, opacity, width } = looks[type === 'marked' ? 'marked' : 'plain'];
     const dashes = isTcp && [5, 4];
     return {
       id: `${from} ${to}`,

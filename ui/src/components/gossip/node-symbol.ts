@@ -15,6 +15,7 @@ export function readPalette() {
     textSecondary: read('--text-secondary'),
     accent: read('--accent'),
     ring: read('--ring'),
+    badLink: read('--bad-link'),
     edge: read('--edge'),
     place: read('--background'),
     border: read('--border'),

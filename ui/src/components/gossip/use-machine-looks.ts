@@ -2,7 +2,7 @@
 import { computed, type ComputedRef, type Ref, watch } from 'vue';
 import { type MetricInfo, printable } from '@starling/contract';
 import { colourAt, positionIn } from '../../domain/colour-scale.ts';
-import { shortAge, shortQuantity } from '../../domain/graph-scene.ts';
+import { shortAge, shortQuantity, type Tag } from '../../domain/graph-scene.ts';
 import type { Mesh } from '../../domain/mesh.ts';
 import type { Hinge } from '../../domain/mesh-answers.ts';
 import { shownMetric } from '../../domain/metric-choice.ts';
@@ -28,7 +28,7 @@ export interface MachineLook {
   readonly note: string;
   /** The name of the metric in `note`, if a program shows its own number instead of the chosen metric. */
   readonly ownMetric?: string;
-  readonly tags: readonly string[];
+  readonly tags: readonly Tag[];
   /** What the gateway has sent otherwise than the chosen member has signed it. */
   readonly marks: readonly string[];
 }
@@ -96,7 +96,7 @@ export function useMachineLooks(
     for (const id of now) if (!before.has(id) && page.pastMs === null) joinedAtMs.set(id, performance.now());
   });
 
-  function tagsOf(id: string, role: NodeStyle['role']): string[] {
+  function tagsOf(id: string, role: NodeStyle['role']): Tag[] {
     const { connections = 0, tcpConnections = 0 } = mesh().attachments.get(id) ?? {};
     const tags = {
       'this view': role === 'viewer',
@@ -104,7 +104,7 @@ export function useMachineLooks(
       TCP: tcpConnections > 0 && tcpConnections === connections,
       joined: performance.now() < (joinedAtMs.get(id) ?? Number.NEGATIVE_INFINITY) + joinedMs,
     };
-    return Object.entries(tags).flatMap(([tag, applies]) => (applies ? tag : []));
+    return (Object.keys(tags) as (keyof typeof tags)[]).filter((tag) => tags[tag]);
   }
 
   function valuesOf(view: NetworkView, known: KnownNode): DrawnValues {

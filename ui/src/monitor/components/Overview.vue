@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The first screen. It answers three questions: is anything broken, what runs here, and how do the machines talk? */
+/** The first screen. It answers three questions: is anything broken, how do the machines talk, and what runs here? */
 import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
 import { compareNumerically, printable } from '@starling/contract';
 import { allWorkloadsOf } from '@starling/monitor/api';
@@ -10,6 +10,7 @@ import { labelOf } from '../../domain/node-groups.ts';
 import { ServiceGraph } from '@starling/monitor/ui';
 import { hasWords } from '../../domain/search-words.ts';
 import { pageOfRow, type ServiceRow } from '../domain/service-rows.ts';
+import { leadsFirstScreen } from '../../domain/spread.ts';
 import { maxOverviewNodes } from '../../domain/vitals.ts';
 import { useChecks } from '../stores/checks.ts';
 import { emptyGraph, useGraph } from '../stores/graph.ts';
@@ -33,7 +34,7 @@ import OverviewLayout from '../../components/OverviewLayout.vue';
 const Outlook = defineAsyncComponent(() => import('./Outlook.vue'));
 const PastUsage = defineAsyncComponent(() => import('./metrics/PastUsage.vue'));
 const SearchResults = defineAsyncComponent(() => import('./SearchResults.vue'));
-const TenPodsPanel = defineAsyncComponent(() => import('./TenPodsPanel.vue'));
+const PodsPanel = defineAsyncComponent(() => import('./PodsPanel.vue'));
 
 const page = usePage();
 const monitorPage = useMonitorPage();
@@ -106,13 +107,14 @@ const workloadCount = computed(() =>
 const hasList = computed(() => rows.value.length + services.caveats.value.length > 0);
 
 const machinesForm = computed(() => page.view ?? (isSmall.value ? 'list' : 'map'));
-/** Pods watch no workloads, so a network of pods has hardly any services. */
-const hasFewServices = computed(() => services.rows.value.length === 0 || network.memberNoun.value === 'pod');
-/** The machines stand beside the services. With few services, or with many machines, they need the wide column. */
-const areMachinesWide = computed(() => machinesForm.value === 'map' || !isSmall.value || hasFewServices.value);
-/** The picture explains an incident. Without an incident, or during a search, the lists say more. */
+const isGraphWide = computed(() => !isSearching.value && leadsFirstScreen(machines.value.length));
+/** The machines stand beside the graph or the services. Without either, or as a large network, they get the wide column. */
+const areMachinesWide = computed(
+  () => !isGraphWide.value && (machinesForm.value === 'map' || !isSmall.value || services.rows.value.length === 0),
+);
+/** The picture stands above the graph while it explains an incident. During a search, the lists say more. */
 const isPictureFirst = computed(
-  () => !isSearching.value && network.attention.value.some(({ severity }) => severity !== 'info'),
+  () => !isSearching.value && [...map.value.boxes, ...map.value.arrows].some(({ mark }) => mark !== null),
 );
 
 defineExpose({
@@ -145,6 +147,7 @@ defineExpose({
       <MachinesPanel v-if="areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <PastUsage v-if="page.pastMs !== null" />
       <DependencyPicture v-if="isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
+      <LiveGossip v-if="isGraphWide" />
       <ServiceList
         v-if="hasList"
         :rows="rows"
@@ -155,9 +158,9 @@ defineExpose({
       <DependencyPicture v-if="!isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
     </template>
     <template #side>
-      <template v-if="!isSearching">
+      <template v-if="!isSearching && !isGraphWide">
         <LiveGossip v-if="machines.length > 1" />
-        <TenPodsPanel v-else-if="network.isOneHost.value && network.newest.value?.asOf.cutOffSince === undefined" />
+        <PodsPanel v-else-if="network.isOneHost.value && network.newest.value?.asOf.cutOffSince === undefined" />
       </template>
       <MachinesPanel v-if="!areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <template v-if="page.pastMs === null && page.search === '' && monitorPage.namespace === null">
