@@ -26,12 +26,12 @@ export interface PlugIn {
   readonly address?: AddressExtension;
   /** Returns the links that follow "Overview" in the top bar, given the links of the base pages. */
   readonly navigationWith?: (baseLinks: readonly Link[]) => readonly Link[];
-  /** The buttons beside the search. */
-  readonly shortcuts?: readonly Link[];
+  /** Returns the buttons beside the search. `noun` names the members, such as `machine` or `pod`. */
+  readonly shortcutsFor?: (noun: string) => readonly Link[];
   /** The link that the graph offers while the network has one member. */
   readonly addMember?: Link;
   /** Describes the search, if the plug-in's overview finds more than members and metrics. */
-  readonly search?: { readonly label: string; readonly title: string };
+  readonly describeSearch?: (noun: string) => { readonly label: string; readonly title: string };
   /** What the help says about a grey arrow, if a page of the plug-in draws such arrows. */
   readonly arrowText?: string;
   /** Names for the notice about failing requests, by a segment of the API path, such as `{ history: 'charts' }`. */

@@ -138,7 +138,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     await page.getByTestId('node-panel').waitFor();
     expect(complaints).toEqual([]);
     await page.goto(`${url}/?incident=00000000-1`);
-    await content.getByText(/This node does not know this incident/).waitFor();
+    await content.getByText(/This view does not have this incident/).waitFor();
   });
 
   it('signs in, acknowledges an incident, silences a node and ends the silence', async () => {

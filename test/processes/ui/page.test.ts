@@ -246,7 +246,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     const page = await open();
     await command('demo', 'add');
     await row(page, 'node-7').waitFor({ timeout: deadlineMs });
-    await page.getByRole('button', { name: 'View from another machine' }).click();
+    await page.getByRole('button', { name: 'View from another' }).click();
     await page.getByRole('menuitemradio', { name: 'node-7' }).click();
     await waitForText(page, 'view-from', 'node-7');
     await waitForText(page, 'headline', 'All 6 machines and 1 program report.');

@@ -298,7 +298,7 @@ describe.skipIf(browserSkipReason !== '')(`The proof and the age of what the pag
     proxy.faults.failing = /^\/v1\/(?:expectations|graph|nodes\/\w+(?:\/history)?)$/;
     await expect
       .poll(() => textOf(page, 'outdated'), poll)
-      .toMatch(/^Not up to date: charts \(.* old\), dependencies \(.*details of machines \(.*expectations \(/);
+      .toMatch(/^Not up to date: charts \(.* old\), dependencies \(.*details \(.*expectations \(/);
     expect(await textOf(page, 'live-state')).toBe('partly old');
   });
 

@@ -2,20 +2,22 @@
 import { useTemplateRef, watchPostEffect } from 'vue';
 import { nodeStates, stateDescriptions, stateWords } from '../domain/node-state.ts';
 import { usePlugIn } from '../plug-in.ts';
+import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';
 
+const { memberNoun: noun } = useNetwork();
 const page = usePage();
 const { arrowText } = usePlugIn();
 const dialog = useTemplateRef('dialog');
 watchPostEffect(() => (page.helpOpen ? dialog.value?.showModal() : dialog.value?.close()));
 
 const shortcuts: Readonly<Record<string, string>> = {
-  v: 'In a large network: show the machines as a list or as a map',
+  v: 'In a large network: switch between the list and the map',
   '/': 'Search',
   '↑ ↓': 'Move between the rows or cells',
-  Enter: 'Open the machine, or the first match of the search',
+  Enter: 'Open the row, or the first match of the search',
   Esc: 'Return to the overview, then to live',
   p: 'Pause or resume the picture of the gossip',
   '← →': 'On the timeline: back or forward; further with PgDn and PgUp',
@@ -28,7 +30,7 @@ const severities = {
 } as const;
 const lines = [
   ...(arrowText === undefined ? [] : [{ name: 'arrow', path: 'M0 4h23m-5-3l5 3-5 3', text: arrowText }]),
-  { name: 'line', path: 'M0 4h24', text: 'connection between two machines' },
+  { name: 'line', path: 'M0 4h24', text: 'a connection, over which records spread' },
   { name: 'delivery', path: 'M0 4h23m-5-3l5 3-5 3', text: 'the measured way of one signed record' },
 ];
 </script>
@@ -36,7 +38,9 @@ const lines = [
 <template>
   <dialog ref="dialog" class="dialog" aria-labelledby="help-title" @close="page.helpOpen = false">
     <h2 id="help-title">Shortcuts and symbols</h2>
-    <p class="secondary">Each machine knows all the others. The page shows what the machine in the top bar knows.</p>
+    <p class="secondary">
+      Each {{ noun }} knows all the others. The page shows what the {{ noun }} in the top bar knows.
+    </p>
     <div class="columns">
       <dl>
         <div v-for="(text, key) in shortcuts" :key="key" class="row">

@@ -42,22 +42,22 @@ defineExpose({ focus: () => list.value?.focus() });
         <MixedVersions />
         <ChoiceMenu
           v-if="form === 'map' && network.groupBy.value !== null"
-          label="Group machines by"
-          title="Group machines by"
+          :label="`Group ${noun}s by`"
+          :title="`Group ${noun}s by`"
           :choices="labels"
           :selected="network.groupBy.value"
           @choose="(label) => (page.group = label)"
         >
           <span class="secondary">by</span> <span class="truncate">{{ printable(network.groupBy.value) }}</span>
         </ChoiceMenu>
-        <MetricMenu v-if="form === 'map'" title="Colour machines by" noun="colour" />
+        <MetricMenu v-if="form === 'map'" :title="`Colour ${noun}s by`" noun="colour" />
         <button
           v-if="form === 'map' || count > maxOverviewNodes"
           type="button"
           class="link"
           @click="page.view = form === 'map' ? 'list' : 'map'"
         >
-          {{ form === 'map' ? 'List' : 'Map' }}<span class="visually-hidden"> of the machines</span>
+          {{ form === 'map' ? 'List' : 'Map' }}<span class="visually-hidden"> of the {{ noun }}s</span>
         </button>
       </span>
     </header>

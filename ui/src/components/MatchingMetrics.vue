@@ -5,11 +5,13 @@ import { printable } from '@starling/contract';
 import { refDebounced } from '@vueuse/core';
 import { formatCount } from '../domain/format.ts';
 import { addressOfQuestion, questionOfMatch } from '../domain/series-question.ts';
+import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
 import { useMetricList } from '../stores/series.ts';
 import MetricLink from './metrics/MetricLink.vue';
 
 const maxMetrics = 8;
+const { memberNoun: noun } = useNetwork();
 const page = usePage();
 /** Each search for metrics asks all machines, so it waits until the user stops typing. */
 const words = refDebounced(
@@ -25,7 +27,7 @@ const metrics = computed(() =>
     title: printable(metric.title),
     address: addressOfQuestion(questionOfMatch(metric, words.value)),
     labels: printable(metric.labels.flatMap(({ values }) => (values.length <= 3 ? values : [])).join(', ')),
-    machines: `${formatCount(metric.machines)} ${metric.machines === 1 ? 'machine' : 'machines'}`,
+    machines: `${formatCount(metric.machines)} ${noun.value}${metric.machines === 1 ? '' : 's'}`,
   })),
 );
 </script>

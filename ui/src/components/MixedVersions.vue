@@ -19,7 +19,7 @@ const sentence = computed(() => describeMixedVersions(groups.value, nodes.value)
     type="button"
     class="link"
     data-testid="mixed-versions"
-    :title="`${sentence} Click to show the machines with older versions.`"
+    :title="`${sentence} Click to show the ${network.memberNoun.value}s with older versions.`"
     @click="page.searchFor(`-${groups[0]?.version}`)"
   >
     {{ groups.length }} versions

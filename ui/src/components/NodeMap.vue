@@ -97,9 +97,12 @@ defineExpose({ focus: () => body.value?.querySelector<HTMLElement>('button[tabin
       @pointerleave="pointed = null"
       @focusin="pointed = idOf($event)"
     >
-      <section v-for="group in groups" :key="group.name" :aria-label="group.name || 'Machines'">
+      <section v-for="group in groups" :key="group.name" :aria-label="group.name || `${network.memberTitle.value}s`">
         <h2 class="truncate">
-          {{ group.name || (network.groupBy.value === null ? 'All machines' : `no ${network.groupBy.value}`) }}
+          {{
+            group.name ||
+            (network.groupBy.value === null ? `All ${network.memberNoun.value}s` : `no ${network.groupBy.value}`)
+          }}
         </h2>
         <p class="secondary" :class="{ failed: group.needy > 0 }">
           {{ group.needy > 0 ? `${formatCount(group.needy)} of ` : '' }}{{ formatCount(group.nodes.length)

@@ -18,12 +18,13 @@ const network = useNetwork();
 const page = usePage();
 const searchField = useTemplateRef('searchField');
 
-const baseSearch = {
-  label: 'Search machines and metrics',
-  title:
-    'Finds metrics, and machines by name, id, state, version or label. Put a minus sign in front of a word to exclude machines.',
-};
-const { navigationWith, shortcuts = [], search = baseSearch } = usePlugIn();
+const describeBaseSearch = (noun: string): { label: string; title: string } => ({
+  label: `Search ${noun}s and metrics`,
+  title: `Finds metrics, and ${noun}s by name, id, state, version or label. Put a minus sign in front of a word to exclude ${noun}s.`,
+});
+const { navigationWith, shortcutsFor, describeSearch = describeBaseSearch } = usePlugIn();
+const search = computed(() => describeSearch(network.memberNoun.value));
+const shortcuts = computed(() => shortcutsFor?.(network.memberNoun.value) ?? []);
 const links = computed(() => {
   const baseLinks: Link[] = [{ text: 'Metrics', name: 'metrics' }];
   if (!network.isOneHost.value) baseLinks.push({ text: 'Network', name: 'network' });
@@ -130,7 +131,7 @@ const theme = computed(() => themes[page.theme]);
     <div class="from">
       <ChoiceMenu
         v-if="choices.length > 1"
-        label="View from another machine"
+        :label="`View from another ${network.memberNoun.value}`"
         title="View from"
         :choices="choices"
         :selected="network.target.value"

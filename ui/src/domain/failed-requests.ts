@@ -13,7 +13,7 @@ export interface FailedRequest {
 const baseParts: ReadonlyMap<string, string> = new Map([
   ['history', 'charts'],
   ['series', 'charts'],
-  ['nodes', 'details of machines'],
+  ['nodes', 'details'],
   ['metrics', 'the chosen value'],
   ['trace', 'the way of a record'],
 ]);

@@ -13,15 +13,15 @@ export const monitor: PlugIn = {
     ...baseLinks,
     { text: 'Settings', name: 'settings' },
   ],
-  shortcuts: [
-    { text: '+ Machine', ...addMachine },
+  shortcutsFor: (noun) => [
+    // A network of pods grows by its number of replicas.
+    ...(noun === 'pod' ? [] : [{ text: '+ Machine', ...addMachine }]),
     { text: '+ Check', name: 'settings', fields: { action: 'add-check' } },
   ],
   addMember: { text: 'Add a machine', ...addMachine },
-  search: {
-    label: 'Search machines, services, metrics and incidents',
-    title:
-      'Finds services, metrics and incidents, and machines by name, id, state, version, label or problem. Put a minus sign in front of a word to exclude machines.',
-  },
+  describeSearch: (noun) => ({
+    label: `Search ${noun}s, services, metrics and incidents`,
+    title: `Finds services, metrics and incidents, and ${noun}s by name, id, state, version, label or problem. Put a minus sign in front of a word to exclude ${noun}s.`,
+  }),
   arrowText: 'from a client to what it needs',
 };

@@ -81,7 +81,7 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     }
     if (text !== null) return text;
     if (answer.value?.response.state === 'off') return `${network.fromName.value} is set not to measure the gossip.`;
-    if (members.value.length <= 1) return 'The way of a record is measured as soon as there is a second member.';
+    if (members.value.length <= 1) return 'The way of a record is measured as soon as it has somebody to reach.';
     return error.value ?? 'Measuring how a record spreads ...';
   });
   const others = computed(() => (trace.value === null ? 0 : countOthers(trace.value, members.value.length)));

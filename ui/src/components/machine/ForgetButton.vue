@@ -3,9 +3,11 @@
 import { ref } from 'vue';
 import { forgetNode } from '../../api/rest.ts';
 import { useAction } from '../../stores/action.ts';
+import { useNounOf } from '../../stores/member-noun.ts';
 import { usePage } from '../../stores/page.ts';
 
 const props = defineProps<{ nodeId: string; name: string }>();
+const noun = useNounOf(props.nodeId);
 const page = usePage();
 const isAsking = ref(false);
 const { run, error } = useAction();
@@ -16,7 +18,7 @@ async function forget(): Promise<void> {
 </script>
 
 <template>
-  <button v-if="!isAsking" type="button" class="link" @click="isAsking = true">Forget this machine ...</button>
+  <button v-if="!isAsking" type="button" class="link" @click="isAsking = true">Forget this {{ noun }} ...</button>
   <span v-else class="controls question">
     Starling will stop listing {{ name }}. If it returns, it joins again.
     <button type="button" class="button" @click="forget">Forget</button>

@@ -13,9 +13,9 @@ const network = useNetwork();
 const { copy, copied } = useClipboard({ legacy: true });
 
 const bindings = {
-  named: 'issued for this node',
-  'first-come': 'belongs to the first node that used it',
-  shared: 'shared by several nodes',
+  named: 'issued for this key',
+  'first-come': 'belongs to the first key that used it',
+  shared: 'shared by several keys',
 };
 const certificate = computed((): Fact[] => {
   const leaf = props.proof.details.detail.value?.node.certificate ?? null;
@@ -34,7 +34,7 @@ const certificate = computed((): Fact[] => {
 
 <template>
   <VerifiedBadge :proof="proof">
-    <h2>Node id</h2>
+    <h2>Id, which is its public key</h2>
     <div class="identity">
       <code class="mono">{{ inGroups(proof.nodeId) }}</code>
       <button type="button" class="button" @click="copy(proof.nodeId)">{{ copied ? 'Copied' : 'Copy' }}</button>

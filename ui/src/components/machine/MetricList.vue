@@ -53,7 +53,7 @@ const groups = computed(() => {
           <button
             type="button"
             class="metric"
-            :title="`${line.id}: chart it for all machines`"
+            :title="`${line.id}: chart it for the whole network`"
             @click="page.showChart({ metric: line.id })"
           >
             <span>{{ line.title }} <AlteredMark v-if="line.altered" :text="markOfValue(line.altered)" /></span>

@@ -9,6 +9,7 @@ import Notice from '../Notice.vue';
 
 const props = defineProps<{ nodeId: string }>();
 const network = useNetwork();
+const { memberNoun: noun } = network;
 const page = usePage();
 const { answer } = usePoll({
   wanted: () => props.nodeId,
@@ -23,7 +24,7 @@ const revocation = computed(() => answer.value?.revocations.find(({ node }) => n
     An operator revoked {{ revocation.name }} on {{ new Date(revocation.revokedAt).toLocaleString() }}. It needs a new
     identity and a new invitation to return.
   </Notice>
-  <Notice v-else title="Unknown machine">
-    {{ network.fromName.value }} does not know this machine. It may have been removed after a long absence.
+  <Notice v-else :title="`Unknown ${noun}`">
+    {{ network.fromName.value }} does not know this {{ noun }}. It may have been removed after a long absence.
   </Notice>
 </template>

@@ -22,6 +22,7 @@ import ChoiceMenu from '../ChoiceMenu.vue';
 const props = defineProps<{ question: SeriesQuestion; title: string; metrics: readonly ListedSeriesMetric[] }>();
 const emit = defineEmits<{ choose: [question: SeriesQuestion] }>();
 const network = useNetwork();
+const { memberNoun: noun } = network;
 const maxLabelMenus = 3;
 /** The value of the choice "all". Other values are JSON, and so differ from it. */
 const all = '*';
@@ -49,7 +50,7 @@ const offersCombination = computed(
   () => !isBuiltIn(props.question.metric) && props.question.by !== eachSeries && (listed.value?.series ?? 0) > 1,
 );
 const groupings = computed(() => [
-  { value: 'machine', text: 'machine' },
+  { value: 'machine', text: noun.value },
   ...labels.value.map(({ name }) => ({ value: groupingOfLabel(name), text: shortNameOf(name) })),
   ...(labels.value.length > 1 || props.question.by === 'labels' ? [{ value: 'labels', text: 'all labels' }] : []),
   { value: eachSeries, text: 'series' },
@@ -112,14 +113,14 @@ function chooseValue(label: string, choice: string): void {
   </ChoiceMenu>
   <ChoiceMenu
     v-if="machines.length > 1 || question.node !== ''"
-    label="Choose a machine"
+    :label="`Choose a ${noun}`"
     title="Show only"
-    :choices="[{ value: all, text: 'all machines' }, ...machines]"
+    :choices="[{ value: all, text: `all ${noun}s` }, ...machines]"
     :selected="machine?.value ?? (question.node || all)"
     @choose="(node) => change({ node: node === all ? '' : node })"
   >
     <span class="secondary">on</span>
-    <strong class="truncate">{{ machine?.text ?? (question.node || 'all machines') }}</strong>
+    <strong class="truncate">{{ machine?.text ?? (question.node || `all ${noun}s`) }}</strong>
   </ChoiceMenu>
   <ChoiceMenu
     v-for="menu in labelMenus"

@@ -48,5 +48,5 @@ export function useReport(id: string): Poll<ShownReport> & { readonly refresh: (
 
 function explainUnknown(error: unknown): never {
   if (!isNotFound(error)) throw error;
-  throw new GatewayApiError('This node does not know this incident. Choose another node in the top bar.');
+  throw new GatewayApiError('This view does not have this incident. Choose another view in the top bar.');
 }

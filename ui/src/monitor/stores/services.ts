@@ -62,7 +62,7 @@ async function fetchList(selection: Selection, from: string | null): Promise<Lis
     return { rows: services.map((service) => serviceRowOf(service, pageMsOf, readAtMs)), caveats, isTruncated };
   } catch (error) {
     if (!isNotFound(error)) throw error;
-    const caveat = 'This node does not list services. Choose the view of a full node.';
+    const caveat = 'This view has telemetry only, and lists no services.';
     return { rows: [], caveats: [caveat], isTruncated: false };
   }
 }

@@ -29,7 +29,7 @@ const notes = computed(() =>
 );
 
 async function withdraw(noteId: string): Promise<void> {
-  if (!confirm('Erase this note on all machines? The report will say that you have withdrawn it.')) return;
+  if (!confirm('Erase this note everywhere? The report will say that you have withdrawn it.')) return;
   if (await run(() => withdrawIncidentNote(props.report.id, noteId, page.from))) emit('changed');
 }
 </script>

@@ -64,7 +64,7 @@ const marks = computed(() =>
       />
     </template>
     <template #problems="{ charts }">
-      <ul v-if="listed.length > 0" class="findings" aria-label="Problems of this machine">
+      <ul v-if="listed.length > 0" class="findings" aria-label="Problems">
         <li v-for="finding in listed" :key="finding.key">
           <SeverityIcon :severity="finding.severity" />
           <span

@@ -127,7 +127,7 @@ const remarks = computed(() => {
     ),
     ...(combinesSeries(props.response)
       ? [
-          `The chart combines ${seriesCountOf(props.response)} series. The rule and this preview compare each series on each machine with the threshold.`,
+          `The chart combines ${seriesCountOf(props.response)} series. The rule and this preview compare each series on each ${network.memberNoun.value} with the threshold.`,
         ]
       : []),
     ...(stepMs > 60_000 * form.overMinutes

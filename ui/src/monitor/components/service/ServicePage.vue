@@ -251,7 +251,7 @@ const selectors = computed(() => {
       </div>
     </template>
     <p v-else-if="!isLoading" class="secondary">
-      This node knows no service of this name. {{ type === 'check' ? answer?.unlisted?.text : '' }}
+      This view has no service of this name. {{ type === 'check' ? answer?.unlisted?.text : '' }}
     </p>
   </IncidentFrame>
 </template>

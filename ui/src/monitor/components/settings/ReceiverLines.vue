@@ -2,14 +2,16 @@
 /** Who gets the messages, which deliveries fail, and where the senders differ. */
 import { listOf } from '@starling/contract';
 import type { ReceiverSummary } from '../../domain/receivers.ts';
+import { useNetwork } from '../../../stores/network.ts';
 import SeverityIcon from '../../../components/SeverityIcon.vue';
 
 defineProps<{ summary: ReceiverSummary }>();
+const { memberNoun: noun } = useNetwork();
 </script>
 
 <template>
   <p v-if="summary.receivers.length === 0">
-    <SeverityIcon severity="warning" /> No machine sends messages, so an outage reaches nobody.
+    <SeverityIcon severity="warning" /> No {{ noun }} sends messages, so an outage reaches nobody.
   </p>
   <p v-for="{ name, senders, failing } in summary.receivers" :key="name">
     <span class="secondary">{{ listOf(senders) }} {{ senders.length === 1 ? 'sends' : 'send' }} to </span
