@@ -339,7 +339,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     const standIn = await startStandIn({ nodes: 6, situation: 'four-faults', seed: 1 });
     onTestFinished(() => standIn.close());
     const page = await open(standIn, '', { viewport: phone, isMobile: true, hasTouch: true });
-    await page.getByText('30 % loss').first().waitFor();
+    await page.getByText('slow or faulty connection').waitFor();
     await page.locator('[data-testid=node-row][data-state=failed]').tap();
     await page.locator('[data-title=CPU] canvas').waitFor();
     expect(await page.getByRole('button', { pressed: true }).innerText()).toBe('6 h');
