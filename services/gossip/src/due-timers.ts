@@ -4,49 +4,35 @@ import { computeViewDigest } from './membership/view-digest.ts';
 import type { Parts } from './parts.ts';
 import type { EngineTimer } from './state/timers.ts';
 
+const handlers: Readonly<Record<EngineTimer, (parts: Parts) => void>> = {
+  // Every step ends with a flush.
+  flush: () => undefined,
+  announce: (parts) => parts.tree.announce(),
+  prune: (parts) => parts.tree.sendPrunes(),
+  graft: (parts) => parts.tree.fetchMissing(),
+  'anti-entropy': (parts) => parts.antiEntropy.round(),
+  overlay: (parts) => parts.overlay.maintain(),
+  handshake: (parts) => parts.connections.closeExpiredHandshakes(),
+  detect: (parts) => checkMembers(parts),
+  'lost-peers': (parts) => parts.lostPeers.publish(),
+  refute: (parts) => refute(parts),
+  watched: (parts) => parts.watchedNodes.publish(),
+  ask: (parts) => parts.watchedNodes.askForSamples(),
+  answer: (parts) => parts.publisher.answer(),
+  questions: (parts) => parts.questions.own.review(),
+  turn: (parts) => parts.turns.review(),
+  events: (parts) => parts.eventLog.review(),
+  'event-repair': (parts) => parts.eventRepair.review(),
+  'announce-runs': (parts) => parts.runAnnouncements.announce(),
+  'fetch-runs': (parts) => parts.runAnnouncements.fetch(),
+  isolation: (parts) => parts.isolation.review(),
+  handover: (parts) => parts.handover.review(),
+  farewell: (parts) => parts.publisher.completeLeave(),
+};
+
 export function runDueTimers(parts: Parts): void {
   const { timers, nowMs } = parts.context;
-  for (let timer = timers.takeDue(nowMs); timer !== null; timer = timers.takeDue(nowMs)) onTimer(parts, timer);
-}
-
-function onTimer(parts: Parts, timer: EngineTimer): void {
-  switch (timer) {
-    case 'flush':
-      // Every step ends with a flush.
-      return;
-    case 'announce':
-      return parts.tree.announce();
-    case 'prune':
-      return parts.tree.sendPrunes();
-    case 'graft':
-      return parts.tree.fetchMissing();
-    case 'anti-entropy':
-      return parts.antiEntropy.round();
-    case 'overlay':
-      return parts.overlay.maintain();
-    case 'handshake':
-      return parts.connections.closeExpiredHandshakes();
-    case 'detect':
-      return checkMembers(parts);
-    case 'lost-peers':
-      return parts.lostPeers.publish();
-    case 'refute':
-      return refute(parts);
-    case 'watched':
-      return parts.watchedNodes.publish();
-    case 'ask':
-      return parts.watchedNodes.askForSamples();
-    case 'answer':
-      return parts.publisher.answer();
-    case 'questions':
-      return parts.questions.own.review();
-    case 'turn':
-      return parts.turns.review();
-    case 'events':
-      return parts.eventLog.review();
-    case 'farewell':
-      return parts.publisher.completeLeave();
-  }
+  for (let timer = timers.takeDue(nowMs); timer !== null; timer = timers.takeDue(nowMs)) handlers[timer](parts);
 }
 
 function checkMembers(parts: Parts): void {

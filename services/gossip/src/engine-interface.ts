@@ -13,6 +13,16 @@ export interface Wakeup {
   readonly timer: EngineTimer;
 }
 
+/** The events and values of this program for which no other member has given a receipt (PROTOCOL 7.21). */
+export interface Unconfirmed {
+  readonly events: number;
+  readonly hasValues: boolean;
+  /** Whether this member had no peer when it published some of these events or values. */
+  readonly wasAlone: boolean;
+  /** The total of the events that have left this member's log without a receipt. They are not among `events`. */
+  readonly expiredEvents: number;
+}
+
 export interface Engine {
   /** Handles one input and returns its outputs in order. Never throws, whatever bytes a peer sends. */
   step(input: Input, now: Now): Output[];
@@ -48,5 +58,6 @@ export interface Engine {
   hasRunningSeed(): boolean;
   /** Whether this node has compared its store with all its peers, and has reported every member that runs (PROTOCOL 8.22). */
   knowsAllMembers(): boolean;
+  unconfirmed(): Unconfirmed;
   statistics(): EngineStatistics;
 }

@@ -6,11 +6,10 @@ import { forgetPressure } from './admission/program-limits.ts';
 import type { EngineConfig } from './config.ts';
 import { bundlesWithLiveSample } from './dissemination/live-samples.ts';
 import { compareViews, runDueTimers } from './due-timers.ts';
-import type { Engine, Wakeup } from './engine-interface.ts';
+import type { Engine, Unconfirmed, Wakeup } from './engine-interface.ts';
 import { type EngineStatistics, storeStatisticsOf } from './engine-statistics.ts';
 import type { NodeId } from './format/bytes.ts';
 import { protocolCapabilities } from './format/capabilities.ts';
-import { encodeFarewell } from './format/farewell.ts';
 import type { Input, Now, RememberedPeer } from './input.ts';
 import { dispatchMessage, onMessage } from './messages.ts';
 import type { Output } from './output.ts';
@@ -44,7 +43,8 @@ class GossipEngine implements Engine {
     this.#parts.outbox.flush();
     this.#parts.questions.queue.flush();
     this.#parts.programQueue.flush();
-    if (this.#parts.programQueue.isEmpty) this.#parts.publisher.completeLeaveIfSent();
+    if (this.#parts.programQueue.isEmpty && !this.#parts.handover.awaitsFarewellReceipt)
+      this.#parts.publisher.completeLeaveIfSent();
     this.#parts.context.hasJoined ||= this.knowsAllMembers();
     return this.#parts.context.takeOutputs();
   }
@@ -105,6 +105,10 @@ class GossipEngine implements Engine {
     return this.#parts.admission.pendingVerifications === 0 && this.#parts.detector.hasHeardAll();
   }
 
+  unconfirmed(): Unconfirmed {
+    return this.#parts.handover.status();
+  }
+
   statistics(): EngineStatistics {
     const { pendingVerifications } = this.#parts.admission;
     return { ...storeStatisticsOf(this.#parts.context), pendingVerifications, ...this.#parts.overlay.statistics() };
@@ -153,10 +157,16 @@ function dispatch(parts: Parts, input: Input): void {
       return parts.turns.publishValues(input.records);
     case 'events-submitted':
       return parts.turns.publishEvents(input.events);
+    case 'handover-wanted':
+      return parts.handover.hurry();
+    case 'alone-on-purpose':
+      parts.eventLog.onAloneOnPurpose();
+      return parts.handover.clear();
     case 'credential-renewed':
       return parts.publisher.renewCredential(input.credential);
     case 'trust-changed':
       parts.admission.onTrustChanged();
+      parts.eventLog.releaseForgotten();
       return parts.credentials.reverifyAll();
     case 'revocations-changed':
       return parts.applyRevocations(input.revoked);
@@ -191,11 +201,12 @@ function dispatch(parts: Parts, input: Input): void {
       return parts.context.requests.resolve(input);
     case 'stalled':
       forgetPressure(parts.context);
+      parts.isolation.onAbsence(input.milliseconds);
       return parts.detector.onStalled(input.milliseconds);
     case 'lagged':
       return parts.context.slowdown.onLagged(parts.context.nowMs, parts.context.presentCount);
     case 'leaving':
-      return parts.publisher.leave(encodeFarewell(input.retires ?? false, parts.turns.batchCount));
+      return parts.leave(input.retires ?? false);
   }
 }
 

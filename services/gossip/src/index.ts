@@ -5,6 +5,7 @@ export type * from './output.ts';
 export type * from './config.ts';
 export type { Compression } from './format/compression.ts';
 export { createEngine, type Engine, type Wakeup } from './engine.ts';
+export type { Unconfirmed } from './engine-interface.ts';
 export type { EngineStatistics } from './engine-statistics.ts';
 export type { Capability } from './state/capabilities.ts';
 export type { StoredBundle } from './state/stored-bundle.ts';

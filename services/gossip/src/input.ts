@@ -117,6 +117,10 @@ export type Input =
   | { readonly type: 'values-submitted'; readonly records: readonly BundleRecord[] }
   /** Uses a turn for one batch of events, within `eventLimits`. */
   | { readonly type: 'events-submitted'; readonly events: readonly ProgramEvent[] }
+  /** This program is about to stop, and waits for `Engine.unconfirmed` to be empty (PROTOCOL 7.21). */
+  | { readonly type: 'handover-wanted' }
+  /** This program is the only running member, as a first seed is. Its events and values so far need no receipt. */
+  | { readonly type: 'alone-on-purpose' }
   /** This node's certificate was renewed. */
   | { readonly type: 'credential-renewed'; readonly credential: Uint8Array }
   /** The trusted roots changed. */

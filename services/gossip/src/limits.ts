@@ -399,9 +399,23 @@ export const limits = {
   /** How long a batch of events may be missing before it is requested. */
   eventReorderMs: 100,
   /** A missing batch counts as a gap after this many requests without progress. */
-  maxEventRequests: 8,
+  maxEventRequests: 12,
+  /** Maximum requests for the missing farewell of a restarted program. Its new events wait meanwhile, so the limit is lower. */
+  maxFarewellRequests: 3,
   /** Maximum size of the logged batches of one origin in the answer to one graft. */
   maxEventRepairBytes: 65_536,
+  /** Maximum number of incarnations of one program whose events a member keeps. */
+  maxEventRuns: 64,
+  /** Maximum number of wholly missed incarnations that a member fetches when a program returns. */
+  maxMissedRuns: 8,
+  /** Maximum number of forgotten programs whose last records a member keeps for the sake of their events. */
+  maxForgottenSenders: 1_024,
+  /** A member announces a run to its peers when the run has had no new batch for this time. */
+  runPauseMs: 2_000,
+  /** How often a running program asks a peer for a receipt while a bundle is unconfirmed. */
+  receiptIntervalMs: 1_000,
+  /** Maximum number of bundles in one receipt. */
+  maxReceiptSequences: 256,
 } as const;
 
 /** How long after its creation a bundle shows that its origin has not failed, milliseconds, if nobody reports a loss (PROTOCOL 8.3). */

@@ -35,13 +35,14 @@ export function dispatchMessage(parts: Parts, peer: PeerConnection, message: Mes
       return parts.tree.onIHave(peer, message.iHaves);
     case 'graft':
       parts.tree.onGraft(peer, message.wanted);
-      parts.eventLog.onGraft(peer, message.wanted);
+      parts.eventRepair.onGraft(peer, message.wanted);
       return parts.antiEntropy.answerGraft(peer, message.wanted);
     case 'prune':
       return parts.tree.onPrune(peer, message.prefixes);
     case 'digest':
       return parts.antiEntropy.onDigest(peer, message);
     case 'digest-reply':
+      parts.handover.onDigestReply(peer);
       return parts.antiEntropy.onDigestReply(peer, message);
     case 'join':
       return parts.overlay.onJoin(peer, message);
@@ -53,6 +54,13 @@ export function dispatchMessage(parts: Parts, peer: PeerConnection, message: Mes
       return parts.questions.relay.onQuestion(peer, message);
     case 'answer':
       return parts.questions.relay.onAnswer(peer, message);
+    case 'runs':
+      return parts.runAnnouncements.onAnnounced(peer, message.runs);
+    case 'receipt-request':
+      // A member that is leaving cannot keep anything.
+      return parts.publisher.isRunning ? parts.handover.onRequest(peer, message) : undefined;
+    case 'receipt':
+      return parts.handover.onReceipt(peer, message);
   }
 }
 
@@ -61,6 +69,6 @@ function onPush(parts: Parts, peer: PeerConnection, { path, bundles }: Push): vo
   for (const { bytes, hops, ageMs } of bundles) {
     if (peer.phase !== 'connected') return;
     const arrival = { bytes, via: peer, hops, ageMs, path };
-    if (!parts.heldBundles.hold(arrival)) parts.admission.receive(arrival);
+    if (!parts.pastBundles.take(arrival) && !parts.heldBundles.hold(arrival)) parts.admission.receive(arrival);
   }
 }

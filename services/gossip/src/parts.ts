@@ -14,6 +14,7 @@ import { WatchedNodes } from './dissemination/watched-nodes.ts';
 import { kinds } from './format/bundle.ts';
 import type { NodeId } from './format/bytes.ts';
 import { decodeMessage } from './format/codec.ts';
+import { encodeFarewell } from './format/farewell.ts';
 import type { Message } from './format/message.ts';
 import type { PeerLoss, RevokedIds } from './input.ts';
 import { ConnectionManager, peerCloseCodes } from './membership/connection-manager.ts';
@@ -23,6 +24,11 @@ import { LostPeers } from './membership/lost-peers.ts';
 import { Overlay } from './membership/overlay.ts';
 import { storeViewDigest, ViewComparison } from './membership/view-digest.ts';
 import { EventLog } from './programs/event-log.ts';
+import { EventRepair } from './programs/event-repair.ts';
+import { Handover } from './programs/handover.ts';
+import { Isolation } from './programs/isolation.ts';
+import { PastBundles } from './programs/past-bundles.ts';
+import { RunAnnouncements } from './programs/run-announcements.ts';
 import { Turns } from './programs/turns.ts';
 import { Questions } from './questions/questions.ts';
 import { Context } from './state/context.ts';
@@ -52,6 +58,11 @@ export class Parts {
   readonly questions: Questions;
   readonly programQueue: ProgramQueue;
   readonly eventLog: EventLog;
+  readonly eventRepair: EventRepair;
+  readonly runAnnouncements: RunAnnouncements;
+  readonly pastBundles: PastBundles;
+  readonly isolation: Isolation;
+  readonly handover: Handover;
   readonly turns: Turns;
 
   readonly #dispatchMessage: MessageHandler;
@@ -66,8 +77,25 @@ export class Parts {
     this.viewComparison = new ViewComparison(this.context);
     this.questions = new Questions(this.context, this.outbox, (via, why) => this.connections.refuse(via, why));
     this.programQueue = new ProgramQueue(this.context, this.outbox);
-    this.eventLog = new EventLog(this.context, this.outbox, this.programQueue);
-    this.turns = new Turns(this.context, (records) => this.publisher.publishProgramData(records));
+    this.eventLog = new EventLog(this.context, {
+      onIncomplete: (sender, run) => this.eventRepair.plan(sender, run),
+      onNews: (sender, run) => this.runAnnouncements.onNews(sender, run),
+    });
+    this.eventRepair = new EventRepair(this.context, this.outbox, this.programQueue, this.eventLog);
+    this.runAnnouncements = new RunAnnouncements(this.context, this.outbox, this.eventLog);
+    this.pastBundles = new PastBundles(this.context, this.eventLog, (via) =>
+      this.connections.refuse(via, 'rejected record: signature-invalid'),
+    );
+    this.isolation = new Isolation(this.context, this.eventLog);
+    this.handover = new Handover(this.context, this.outbox, this.eventLog, {
+      resend: (peer, bundles) => this.eventRepair.send(peer, bundles),
+      ping: (peer) => this.programQueue.isEmptyFor(peer) && this.antiEntropy.ping(peer),
+    });
+    this.turns = new Turns(this.context, (records, eventCount) => {
+      if (!this.publisher.isRunning) return;
+      this.publisher.publishProgramData(records);
+      this.handover.add(records, eventCount);
+    });
     this.tree = new BroadcastTree(this.context, this.outbox, this.programQueue);
     this.antiEntropy = new AntiEntropy(this.context, this.outbox);
     this.heldBundles = new HeldBundles(this.context);
@@ -92,14 +120,16 @@ export class Parts {
         this.lostPeers.onMerged(origin, stored);
         this.watchedNodes.onMerged(origin, stored);
         this.idleMode.onMerged(stored, previousState);
-        this.eventLog.onAdmitted(stored, arrival.path === 'restored');
+        if (previousState === null) this.runAnnouncements.onNewOrigin(origin);
+        this.eventLog.onAdmitted(origin, stored, arrival);
+        if (stored.currentKinds.includes(kinds.capabilities)) this.runAnnouncements.informNewPeers();
         if (origin.isSelf) this.turns.review();
         if (previousState === null) for (const held of this.heldBundles.take(origin.id)) this.admission.receive(held);
       },
       lacksEvents: (bundle) => this.eventLog.lacks(bundle),
       onLateEvents: (origin, stored, arrival) => {
         this.tree.broadcast(origin, stored, arrival, origin.state);
-        this.eventLog.onAdmitted(stored, arrival.path === 'restored');
+        this.eventLog.onAdmitted(origin, stored, arrival);
       },
       onDuplicate: (via, { path, hops }, origin) => path === 'eager' && this.tree.onDuplicate(via, origin, hops),
       onCredentialMissing: (via, prefix) => this.tree.requestCredential(via, prefix),
@@ -122,7 +152,7 @@ export class Parts {
     this.overlay = new Overlay(this.context, this.outbox, this.connections);
     this.detector = new FailureDetector(this.context, {
       onSuspected: (origins) => this.#onSuspected(origins),
-      onFailed: (origin) => this.eventLog.onGone(origin),
+      onStateReported: (origin) => this.eventLog.onStateReported(origin),
       onUnheard: () => this.watchedNodes.askForSamples(),
       onArchived: (origin) => this.#archive(origin),
       onExpired: (origin) => this.#forget(origin),
@@ -155,6 +185,15 @@ export class Parts {
     });
   }
 
+  /** Publishes the farewell. A program waits for a receipt, since a lost farewell would be a gap for every listener. */
+  leave(retires: boolean): void {
+    const { origins, config } = this.context;
+    this.publisher.leave(encodeFarewell(retires, this.turns.batchCount));
+    if (origins.get(config.self)?.isProgram !== true) return;
+    this.handover.add([{ kind: kinds.farewell }]);
+    this.handover.hurry();
+  }
+
   /** PROTOCOL 5.14. */
   applyRevocations(ids: RevokedIds): void {
     const { revoked, peers, origins } = this.context;
@@ -164,6 +203,7 @@ export class Parts {
         this.connections.close(peer, peerCloseCodes.refused, 'revoked');
     for (const origin of origins.all().filter(({ id, credential }) => revoked.has(id, credential.facts)))
       this.#forget(origin);
+    this.eventLog.releaseForgotten(({ id, credential }) => revoked.has(id, credential.facts));
     this.dismissals.withdraw((author) => this.isRevoked(author));
   }
 
@@ -183,7 +223,9 @@ export class Parts {
   #onPeerUp(peer: PeerConnection): void {
     this.overlay.onPeerUp(peer);
     this.tree.onPeerUp(peer);
+    this.runAnnouncements.onPeerUp(peer);
     this.antiEntropy.onPeerUp(peer);
+    this.handover.plan();
     if (this.context.peers.connected().length === 1) this.#onFirstPeer();
     this.idleMode.onEvent();
     for (const bytes of peer.earlyMessages.splice(0)) {
@@ -194,6 +236,7 @@ export class Parts {
 
   #onFirstPeer(): void {
     this.detector.onFirstPeer();
+    this.isolation.onFirstPeer();
     this.idleMode.onJoining();
     // Members that were restored from disk, or suspected while this node was alone, count as alive after their next bundle.
     // A node that knows no member does not ask, because the answers of all nodes would go to all nodes at each join.
@@ -202,7 +245,11 @@ export class Parts {
   }
 
   #onPeerDown(peer: PeerConnection, loss: PeerLoss | null): void {
-    if (this.context.peers.connected().length === 0) this.idleMode.onJoining();
+    if (this.context.peers.connected().length === 0) {
+      this.idleMode.onJoining();
+      this.isolation.onLastPeerDown();
+    }
+    this.runAnnouncements.onPeerDown(peer);
     this.idleMode.onEvent();
     this.tree.onPeerDown(peer);
     this.overlay.onPeerDown(peer, loss !== null);
@@ -224,7 +271,7 @@ export class Parts {
   }
 
   #forget(origin: Origin): void {
-    if (origin.state !== 'failed') this.eventLog.onGone(origin);
+    this.eventLog.onForgotten(origin);
     this.#archive(origin);
     this.detector.forget(origin);
     this.context.origins.forget(origin);

@@ -47,6 +47,9 @@ const messageFormats: Required<Formats<Message>> = {
   live: ({ reader, bundle }, nameOf) => `for ${nameOf(toHex(reader))}: ${formatBytes(bundle.bytes, nameOf)}`,
   question: ({ asker, number }, nameOf) => `${number} of ${nameOf(toHex(asker))}`,
   answer: ({ asker, number, origin }, nameOf) => `of ${nameOf(toHex(origin))} to ${number} of ${nameOf(toHex(asker))}`,
+  runs: ({ runs }, nameOf) => runs.map((run) => formatId(run, nameOf)).join(', '),
+  'receipt-request': ({ sequences }) => sequences.join(', '),
+  receipt: ({ sequences }) => sequences.join(', '),
 };
 
 export const eventTypes = Object.keys(eventFormats);

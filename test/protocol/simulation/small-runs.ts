@@ -20,6 +20,7 @@ export const otherPlans: Sizes = {
   'partition-heals': { nodes: 16, seconds: 60, seeds: [1] },
   questions: { nodes: 20, seconds: 30, seeds: [1] },
   events: { nodes: 12, seconds: 38, seeds: [1] },
+  'short-lives': { nodes: 7, seconds: 100, seeds: [1, 2, 3, 4, 5, 6] },
   'program-budget': { nodes: 8, seconds: 6, seeds: [1] },
   'program-flood': { nodes: 12, seconds: 15, seeds: [1] },
   zones: { nodes: 24, seconds: 45, seeds: [1] },

@@ -106,6 +106,9 @@ const messages: readonly (readonly [string, Message])[] = [
   ['answer', signed({ type: 'answer', ...questionId, origin: keyOf('second').publicKey, payload: bytes(130) })],
   ['branch to a seed', { type: 'branch', role: 'dependent', address: '192.168.1.11:9740', lanId: bytes(8) }],
   ['branch to a neighbour', { type: 'branch', role: 'served', address: '', lanId: bytes(0) }],
+  ['runs', { type: 'runs', runs: [{ prefix: bytes(8), incarnation: 2, sequence: 300, ageMs: 2_000 }] }],
+  ['receipt-request', { type: 'receipt-request', incarnation: 2, sequences: [5, 300] }],
+  ['receipt without a bundle', { type: 'receipt', incarnation: 2, sequences: [] }],
 ];
 
 export function messageVectors(): Plain {
@@ -155,6 +158,8 @@ export function refusedMessageVectors(): Plain {
     ['an answer with a trailing byte', hex(`13 ${'00'.repeat(32)} 01 01 ${'00'.repeat(32)} 00 ${'00'.repeat(65)}`)],
     ['a branch with an unknown role', hex('14 05 00 00')],
     ['a branch with a LAN id of 9 bytes', hex(`14 01 00 09 ${'00'.repeat(9)}`)],
+    ['runs without an age', hex(`16 ${prefix} 01 01`)],
+    ['a receipt of 257 bundles', hex(`18 01 ${'01'.repeat(257)}`)],
   ];
   return refused.map(([name, bytes]) => ({ name, bytes }));
 }

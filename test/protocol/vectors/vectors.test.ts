@@ -62,6 +62,9 @@ describe('messages', () => {
         'question',
         'answer',
         'branch',
+        'runs',
+        'receipt-request',
+        'receipt',
       ]),
     );
   });

@@ -166,6 +166,14 @@ export class AntiEntropy {
     if (catchUp.continued <= limits.maxContinuations) this.#continueCatchUp(peer);
   }
 
+  /** Sends a digest of the peer's own origin, whose reply shows that the peer runs. Returns false if a digest is open. */
+  ping(peer: PeerConnection): boolean {
+    const prefix = prefixOf(peer);
+    if (prefix === undefined || peer.catchUp !== null || this.#isAwaitingReply(peer)) return false;
+    this.#sendDigest(peer, prefix, prefix);
+    return true;
+  }
+
   /** PROTOCOL 9.7. */
   answerGraft(peer: PeerConnection, wanted: readonly BundleId[]): void {
     this.#sendWanted(peer, 'graft', wanted);
@@ -323,8 +331,7 @@ export class AntiEntropy {
   #dropPass(peer: PeerConnection): void {
     if (peer.catchUp === null) return;
     peer.catchUp = null;
-    const prefix = prefixOf(peer);
-    if (prefix !== undefined && !this.#isAwaitingReply(peer)) this.#sendDigest(peer, prefix, prefix);
+    this.ping(peer);
   }
 
   #advanceCatchUp(peer: PeerConnection, answeredTo: Uint8Array): void {

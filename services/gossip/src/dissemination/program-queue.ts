@@ -43,6 +43,10 @@ export class ProgramQueue {
     return this.#peers.size === 0;
   }
 
+  isEmptyFor(peer: PeerConnection): boolean {
+    return !this.#peers.has(peer);
+  }
+
   add(peer: PeerConnection, stored: StoredBundle, path: Path): void {
     const { origin, bytes } = stored.bundle;
     const queue = this.#peers.get(peer) ?? { origins: new Map<NodeId, OriginQueue>(), bytes: 0 };

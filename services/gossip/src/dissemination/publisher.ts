@@ -340,7 +340,7 @@ export class Publisher {
 
   /** Publishes events or changed values. No other record shares their bundle, which has a low priority (PROTOCOL 7.14). */
   publishProgramData(records: readonly BundleRecord[]): void {
-    if (this.#phase === 'running') this.#signer.sign(records, (bytes) => this.#listener.onPublished(bytes));
+    this.#signer.sign(records, (bytes) => this.#listener.onPublished(bytes));
   }
 
   /** Asks for a measurement at once, unless the next one is near. */

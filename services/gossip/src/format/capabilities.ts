@@ -30,6 +30,8 @@ export const protocolCapabilities = {
   deflate: 'deflate',
   /** The node relays and answers questions (PROTOCOL 7.7). */
   asks: 'asks',
+  /** The node announces runs of events, and gives receipts (PROTOCOL 7.19, 7.21). */
+  keepsEvents: 'keeps-events',
 } as const;
 
 const maxNameBytes = 64;

@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import type { Allocator } from './allocator.ts';
 import { nodeIdBytes } from './bytes.ts';
 import type {
+  AnnouncedRun,
   Answer,
   Question,
   BranchRole,
@@ -11,6 +12,7 @@ import type {
   DigestEntry,
   Message,
   MessageType,
+  Receipt,
   RelayedBundle,
   Push,
   IHave,
@@ -33,6 +35,9 @@ export const codes: Readonly<Record<MessageType, number>> = {
   question: 18,
   answer: 19,
   branch: 20,
+  runs: 22,
+  'receipt-request': 23,
+  receipt: 24,
 };
 /** A digest that asks only for the present has a code of its own. */
 const presentDigestCode = 21;
@@ -103,6 +108,13 @@ export function encodeMessage(message: Message, allocator?: Allocator): Uint8Arr
     case 'answer':
       writeExchange(writer, message);
       break;
+    case 'runs':
+      for (const run of message.runs) writeBundleId(writer, run).varint(ageOf(run));
+      break;
+    case 'receipt-request':
+    case 'receipt':
+      message.sequences.reduce((list, sequence) => list.varint(sequence), writer.varint(message.incarnation));
+      break;
   }
   return writer.finish();
 }
@@ -150,8 +162,8 @@ function writeRelayedBundle(writer: Writer, relayed: RelayedBundle): void {
   writer.u8(relayed.hops).varint(ageOf(relayed)).blob(relayed.bytes);
 }
 
-function ageOf(relayed: RelayedBundle): number {
-  return Math.min(limits.maxAgeMs, Math.max(0, Math.round(relayed.ageMs)));
+function ageOf({ ageMs }: { readonly ageMs: number }): number {
+  return Math.min(limits.maxAgeMs, Math.max(0, Math.round(ageMs)));
 }
 
 function writeBundleId(writer: Writer, id: BundleId): Writer {
@@ -211,9 +223,24 @@ function readMessage(reader: Reader): Message | null {
       return readExchange(reader, 'question');
     case codes.answer:
       return readExchange(reader, 'answer');
+    case codes.runs:
+      return { type: 'runs', runs: readMany(reader, limits.maxRequestedOrigins, readAnnouncedRun) };
+    case codes['receipt-request']:
+      return { type: 'receipt-request', ...readReceipt(reader) };
+    case codes.receipt:
+      return { type: 'receipt', ...readReceipt(reader) };
     default:
       return null;
   }
+}
+
+function readAnnouncedRun(reader: Reader): AnnouncedRun {
+  return { ...readBundleId(reader), ageMs: reader.varintUpTo(limits.maxAgeMs) };
+}
+
+function readReceipt(reader: Reader): Omit<Receipt, 'type'> {
+  const incarnation = reader.varint();
+  return { incarnation, sequences: readMany(reader, limits.maxReceiptSequences, () => reader.varint()) };
 }
 
 function readExchange(reader: Reader, type: 'question' | 'answer'): Message {

@@ -145,6 +145,25 @@ export interface Answer extends Omit<Question, 'type' | 'asked'> {
   readonly origin: Uint8Array;
 }
 
+/** The newest bundle with a batch or a farewell that the sender has of one incarnation of a program. */
+export interface AnnouncedRun extends BundleId {
+  /** The time since that bundle was created, or since the incarnation was found to have crashed. */
+  readonly ageMs: number;
+}
+
+/** Tells a peer how far recent runs of events go (PROTOCOL 7.19). */
+export interface Runs {
+  readonly type: 'runs';
+  readonly runs: readonly AnnouncedRun[];
+}
+
+/** A request lists bundles of its sender, and the receipt repeats the sequences that the peer has (PROTOCOL 7.21). */
+export interface Receipt {
+  readonly type: 'receipt-request' | 'receipt';
+  readonly incarnation: number;
+  readonly sequences: readonly number[];
+}
+
 export type Message =
   | Hello
   | Proof
@@ -158,5 +177,8 @@ export type Message =
   | BranchMessage
   | LiveSample
   | Question
-  | Answer;
+  | Answer
+  | Runs
+  | (Receipt & { readonly type: 'receipt-request' })
+  | (Receipt & { readonly type: 'receipt' });
 export type MessageType = Message['type'];

@@ -19,8 +19,8 @@ import { UnheardMembers } from './unheard-members.ts';
 export interface FailureDetectorListener {
   /** These origins became suspect. Perhaps only their newest bundles are missing here. */
   onSuspected(origins: readonly Origin[]): void;
-  /** An origin that this node has reported as present has failed. */
-  onFailed(origin: Origin): void;
+  /** This node has reported a new state of the origin. */
+  onStateReported(origin: Origin): void;
   /** This node expects a sample from members that it has not heard yet. */
   onUnheard(): void;
   /** `retentionMs` have passed since the next bundle of a failed origin was due, or since a farewell: it is now kept only to be shown. */
@@ -455,7 +455,7 @@ export class FailureDetector {
     if (state === reportedState || (reportedState === null && mode === 'defer-first-report')) return;
     origin.reportedState = state;
     this.#context.emit({ type: 'member-changed', origin: id, state, previous: reportedState, incarnation });
-    if (state === 'failed' && reportedState !== null) this.#listener.onFailed(origin);
+    this.#listener.onStateReported(origin);
   }
 
   /** Deadlines count up to this time, since a slowed node may not have read the latest heartbeats (PROTOCOL 8.19). */

@@ -9,8 +9,9 @@ import type { Origin } from '../state/origin.ts';
 export function noteReplica(origin: Origin): void {
   const payload = origin.currentBundle(kinds.descriptor)?.bundle.payload(kinds.descriptor);
   const member = { labels: (payload && readDescriptorLabels(payload)) ?? {} };
+  origin.isProgram = isProgram(member);
   if (!isReplica(member)) origin.replica = null;
-  else origin.replica = isProgram(member) ? 'program' : 'node';
+  else origin.replica = origin.isProgram ? 'program' : 'node';
 }
 
 /**

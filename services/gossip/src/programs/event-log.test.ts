@@ -10,10 +10,15 @@ import {
 import { type BundleRecord, kinds } from '../format/bundle.ts';
 import { decodeBatchHeader, encodeBatch, eventsKind } from '../format/events.ts';
 import { encodeFarewell } from '../format/farewell.ts';
+import { modeLabel } from '../format/member-mode.ts';
 import { limits } from '../limits.ts';
 
 const program = toyKey(1, 2);
 const introduction = [credentialRecord(program), descriptorRecord('program'), sampleRecord()];
+const batchRecord = (number: number, sinceFirstMs = 0) => ({
+  kind: eventsKind,
+  payload: encodeBatch({ number, sinceFirstMs }, []),
+});
 
 /** Returns a node whose only peer has not announced that it keeps a log. */
 function setUp() {
@@ -24,14 +29,14 @@ function setUp() {
     rig.receive(relay, { type: 'push', path: 'anti-entropy', bundles: [{ hops: 1, ageMs, bytes }] });
   };
   const pushBatch = (number: number, { ageMs = 0, sinceFirstMs = 0 } = {}): void =>
-    push(1 + number, [{ kind: eventsKind, payload: encodeBatch({ number, sinceFirstMs }, []) }], { ageMs });
+    push(1 + number, [batchRecord(number, sinceFirstMs)], { ageMs });
   const seen = (): unknown[] =>
     rig.events.flatMap((event): unknown[] => {
       if (event.type === 'events-missed') return ['gap'];
       return event.type === 'events-received' ? [decodeBatchHeader(event.batch)?.number] : [];
     });
   rig.advance(100);
-  return { rig, push, pushBatch, seen };
+  return { rig, relay, push, pushBatch, seen };
 }
 
 it('batches are passed on once and in order, whatever the order of their arrival', () => {
@@ -45,7 +50,7 @@ it('a batch that nobody can send becomes a gap, and is not passed on when it arr
   const { rig, push, pushBatch, seen } = setUp();
   push(1, introduction);
   for (const number of [1, 3]) pushBatch(number);
-  rig.advance(2_000);
+  rig.advance(9_000);
   expect(seen()).toEqual([1]);
   rig.advance(4_000);
   pushBatch(2);
@@ -83,10 +88,55 @@ it.each([
   ['a farewell that follows a lost batch', 2, [1, 'gap']],
   ['a farewell that follows the last batch', 1, [1]],
 ])('a restart after %s reports a gap only if a batch may be lost', (_, batchCount, expected) => {
-  const { push, pushBatch, seen } = setUp();
+  const { rig, push, pushBatch, seen } = setUp();
   push(1, introduction);
   pushBatch(1);
   if (batchCount !== null) push(9, [{ kind: kinds.farewell, payload: encodeFarewell(false, batchCount) }]);
   push(1, introduction, { incarnation: 2 });
+  rig.advance(6_000);
+  push(2, [sampleRecord()], { incarnation: 2 });
+  rig.advance(6_000);
   expect(seen()).toEqual(expected);
+});
+
+it.each([
+  ['a program', { [modeLabel]: 'library' }, ['gap']],
+  ['a node', {}, []],
+])('the failure of %s without any event is a gap only for a program', (_, labels, expected) => {
+  const { rig, push, seen } = setUp();
+  push(1, [credentialRecord(program), descriptorRecord('silent', labels), sampleRecord()]);
+  rig.advance(60_000);
+  expect(rig.all('member-changed').at(-1)?.state).toBe('failed');
+  expect(seen()).toEqual(expected);
+});
+
+it('a relay can neither replay nor forge the events of an earlier incarnation', () => {
+  const { rig, relay, seen } = setUp();
+  const hourMs = 3_600_000;
+  const prefix = program.publicKey.subarray(0, 8);
+  rig.push(relay, [bundleOf(program, { incarnation: 2, sequence: 1, atMs: hourMs, records: introduction })]);
+  rig.receive(relay, { type: 'runs', runs: [{ prefix, incarnation: 1, sequence: 3, ageMs: 0 }] });
+  rig.push(relay, [bundleOf(program, { incarnation: 1, sequence: 2, records: [batchRecord(1)] })], 'graft');
+  const recent = bundleOf(program, { incarnation: 1, sequence: 3, atMs: hourMs, records: [batchRecord(2)] });
+  rig.push(relay, [recent], 'graft');
+  expect(seen()).toEqual([2]);
+  const forged = bundleOf(program, { incarnation: 1, sequence: 4, atMs: hourMs, records: [batchRecord(3)] });
+  rig.push(relay, [forged.with(-64, forged.at(-64)! ^ 1)], 'graft');
+  expect([seen(), rig.closed.length]).toEqual([[2], 1]);
+});
+
+it('a false announcement hides no later event', () => {
+  const { rig, relay, push, pushBatch, seen } = setUp();
+  push(1, introduction);
+  const prefix = program.publicKey.subarray(0, 8);
+  rig.receive(relay, { type: 'runs', runs: [{ prefix, incarnation: 1, sequence: 1_000, ageMs: 0 }] });
+  rig.advance(8_000);
+  pushBatch(1);
+  expect(seen()).toEqual([1]);
+});
+
+it('a member that was stalled for longer than its peers remember a sender reports a gap under its own id', () => {
+  const { rig } = setUp();
+  for (const milliseconds of [60_000, limits.retentionMs]) rig.feed({ type: 'stalled', milliseconds });
+  expect(rig.all('events-missed').map(({ origin }) => origin)).toEqual([rig.key.id]);
 });

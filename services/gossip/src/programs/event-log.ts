@@ -1,29 +1,37 @@
 /**
- * Passes on the events of each origin once and in order, or reports a gap (PROTOCOL 7.16 to 7.18).
+ * Passes on the events of each program once and in order, or reports a gap (PROTOCOL 7.16, 7.18).
  *
- * A batch of events is an ordinary record, so the broadcast trees carry it. The next batch
- * supersedes it. Therefore every member keeps the recent batches in a log, and answers a graft with them. A member that sees
- * batch 7 after batch 5 grafts its peers in turn until one sends batch 6. Anti-entropy brings a missing last batch.
+ * A batch of events is an ordinary record, so the broadcast trees carry it, and the next batch supersedes it. Therefore every
+ * member keeps the batches of the last 30 s in a log. The log does not depend on the table of origins, so a batch outlives a
+ * restart of its sender, and a replica that is forgotten a second after its farewell.
+ *
+ * event-repair.ts fetches the batches that are known to be missing, and run-announcements.ts finds a missing last batch.
  */
-import { isTooBusyForRepair } from '../admission/program-limits.ts';
-import type { Outbox } from '../dissemination/outbox.ts';
-import type { ProgramQueue } from '../dissemination/program-queue.ts';
+import type { BundleArrival } from '../admission/bundle-checks.ts';
 import { type DecodedBundle, kinds } from '../format/bundle.ts';
 import type { NodeId } from '../format/bytes.ts';
-import { type BatchHeader, batchHeaderOf, eventsKind } from '../format/events.ts';
+import { type BatchHeader, batchHeaderOf } from '../format/events.ts';
 import { batchCountOf } from '../format/farewell.ts';
-import type { BundleId } from '../format/message.ts';
 import { limits } from '../limits.ts';
 import { BoundedMap } from '../state/bounded-map.ts';
 import type { Context } from '../state/context.ts';
 import type { Origin } from '../state/origin.ts';
 import type { PeerConnection } from '../state/peers.ts';
 import type { StoredBundle } from '../state/stored-bundle.ts';
-import { type Batch, EventRun } from './event-run.ts';
+import type { Batch, EventRun } from './event-run.ts';
+import { EventSender } from './event-sender.ts';
 
 interface LoggedBatch extends Batch {
+  readonly sender: EventSender;
   readonly run: EventRun;
   readonly untilMs: number;
+}
+
+export interface EventLogListener {
+  /** The run lacks a batch or its farewell. */
+  onIncomplete(sender: EventSender, run: EventRun): void;
+  /** The run has a new batch, or has ended. */
+  onNews(sender: EventSender, run: EventRun): void;
 }
 
 /** Batches leave the log up to this much later than they could, so that they share a wake-up. */
@@ -31,128 +39,223 @@ const expiryStepMs = 5_000;
 
 export class EventLog {
   readonly #context: Context;
-  readonly #outbox: Outbox;
-  readonly #queue: ProgramQueue;
-  /** A run outlasts its origin, which may be forgotten during a partition and must not repeat its events afterwards. */
-  readonly #runs = new BoundedMap<NodeId, EventRun>(limits.maxOrigins);
-  /** The runs with a missing batch, and when to request that batch next. */
-  readonly #requestAtMs = new Map<EventRun, number>();
+  readonly #listener: EventLogListener;
+  /** A sender outlasts its origin, which may be forgotten during a partition and must not repeat its events afterwards. */
+  readonly #senders = new BoundedMap<NodeId, EventSender>(limits.maxOrigins);
+  /** Until when each forgotten origin is kept. The earliest time comes first. */
+  readonly #forgottenUntilMs = new BoundedMap<EventSender, number>(limits.maxForgottenSenders, (sender) =>
+    this.#release(sender),
+  );
   /** In the order of their arrival. */
   readonly #log: LoggedBatch[] = [];
   #logBytes = 0;
   #startedAtMs = 0;
+  #isFirstMember = false;
 
-  constructor(context: Context, outbox: Outbox, queue: ProgramQueue) {
+  constructor(context: Context, listener: EventLogListener) {
     this.#context = context;
-    this.#outbox = outbox;
-    this.#queue = queue;
+    this.#listener = listener;
   }
 
   start(): void {
     this.#startedAtMs = this.#context.nowMs;
   }
 
-  /** Whether the bundle has a batch that this member still waits for, although a newer batch has superseded it. */
+  /** The first member of a network has joined, although it has never had a peer. */
+  onAloneOnPurpose(): void {
+    this.#isFirstMember = true;
+  }
+
+  /** Whether peers may still have batches from before this member's start. */
+  get isYoung(): boolean {
+    return this.#context.nowMs <= this.#startedAtMs + limits.eventLogMs;
+  }
+
+  get #hasJoined(): boolean {
+    return this.#context.hasJoined || this.#isFirstMember;
+  }
+
+  precedesStart(atMs: number): boolean {
+    return atMs < this.#startedAtMs;
+  }
+
+  senders(): Iterable<EventSender> {
+    return this.#senders.values();
+  }
+
+  senderOf(id: NodeId): EventSender | undefined {
+    return this.#senders.get(id);
+  }
+
+  findByPrefix(prefix: Uint8Array): EventSender | undefined {
+    const { origins } = this.#context;
+    return this.#senders.get(origins.findByPrefix(prefix)?.id ?? origins.newestForgotten(prefix)?.bundle.origin ?? '');
+  }
+
+  /** Whether the bundle has a batch or a farewell that this member still wants, although the bundle is superseded. */
   lacks(bundle: DecodedBundle): boolean {
     const header = batchHeaderOf(bundle);
-    if (header === null) return false;
-    const run = this.#runs.get(bundle.origin);
-    return run?.incarnation === bundle.incarnation && run.lacks(header.number);
+    if (header === null && !bundle.has(kinds.farewell)) return false;
+    const run = this.#senders.get(bundle.origin)?.find(bundle.incarnation);
+    if (run === undefined) return false;
+    return header === null ? !run.hasFarewell : this.#wants(run, header.number);
   }
 
   /** Call this method for every admitted bundle. */
-  onAdmitted(stored: StoredBundle, isRestored: boolean): void {
+  onAdmitted(origin: Origin, stored: StoredBundle, { via, path }: Pick<BundleArrival, 'via' | 'path'>): void {
     const { bundle } = stored;
-    const known = this.#runs.get(bundle.origin);
     const header = batchHeaderOf(bundle);
     const finalCount = batchCountOf(bundle);
-    if (known === undefined && header === null && finalCount === 0) return;
-    const run = known !== undefined && known.incarnation >= bundle.incarnation ? known : this.#beginRun(bundle, known);
-    if (run.incarnation !== bundle.incarnation) return;
-    const isOld = isRestored || (!run.hasPassedAny && stored.createdAtMs < this.#startedAtMs);
-    if (isOld && !isRestored) this.#reportLateSkip(run, header?.number ?? finalCount);
-    if (header !== null && isOld) run.skip(header.number, bundle.sequence);
-    else if (header !== null) this.#add(run, header, stored);
-    if (header !== null && !isRestored) run.isAnchored = true;
-    if (bundle.has(kinds.farewell)) {
-      run.hasFarewell = true;
-      if (isOld) run.skip(finalCount, bundle.sequence);
-      else run.expect(finalCount);
-    }
-    this.#planRequest(run);
+    if (!origin.isProgram && header === null && finalCount === 0 && !this.#senders.has(origin.id)) return;
+    const sender = this.#senderFor(origin);
+    const run = this.#runFor(sender, bundle.incarnation);
+    if (run === undefined) return;
+    const isFarewell = bundle.has(kinds.farewell);
+    // An earlier life of this member has had its chance to pass on restored batches.
+    if (path === 'restored') run.skip(header?.number ?? finalCount, bundle.sequence);
+    else if (header !== null) this.#addBatch(sender, run, header, stored);
+    else if (isFarewell) this.#skipIfOld(sender, run, finalCount, stored);
+    if (isFarewell) run.setFarewell(stored, finalCount);
+    if (!this.precedesStart(stored.createdAtMs)) run.isWitnessed = true;
+    if (origin.reportedState === 'alive' && origin.incarnation === run.incarnation) run.isWitnessed = true;
+    if (path !== 'restored' && (header !== null || finalCount > 0)) this.#noteNews(sender, run, stored, via);
+    this.#passOn(sender);
   }
 
-  /** A failed or removed origin may have sent further events that have not reached this member. */
-  onGone({ id }: Origin): void {
-    const run = this.#runs.get(id);
-    if (run !== undefined) this.#end(run, run.isAnchored && !run.hasFarewell);
+  /** A peer has announced an earlier incarnation of the origin, which may have passed unnoticed (PROTOCOL 7.19). */
+  expectEarlierRun(origin: Origin, incarnation: number, lastAtMs: number): void {
+    const sender = this.#senderFor(origin);
+    const run = sender.find(incarnation) === undefined ? sender.open(incarnation) : undefined;
+    if (run === undefined || this.precedesStart(lastAtMs)) return;
+    run.isWitnessed = true;
+    run.close('missing');
+    this.#passOn(sender);
   }
 
-  /** Sends the logged batches that follow the stated bundles (PROTOCOL 7.17). */
-  onGraft(peer: PeerConnection, wanted: readonly BundleId[]): void {
-    const { origins, capabilities, nowMs } = this.#context;
-    if (this.#log.length === 0 || !capabilities.peerHas(peer, eventsKind)) return;
-    for (const { prefix, incarnation, sequence } of wanted) {
-      const origin = origins.findByPrefix(prefix);
-      const run = origin?.isTrusted === true ? this.#runs.get(origin.id) : undefined;
-      let leftBytes: number = limits.maxEventRepairBytes;
-      for (const stored of run?.incarnation === incarnation ? run.following(sequence) : []) {
-        // Anti-entropy answers with the current batch.
-        if (stored.currentKinds.length > 0) continue;
-        leftBytes -= stored.bundle.bytes.length;
-        if (leftBytes < 0 || !peer.quota.eventRepairBytes.tryTake(stored.bundle.bytes.length, nowMs)) break;
-        this.#queue.add(peer, stored, 'graft');
-      }
-    }
+  /** Call this method when the failure detector reports a new state of the origin. */
+  onStateReported(origin: Origin): void {
+    const run = this.#senders.get(origin.id)?.find(origin.incarnation);
+    if (run !== undefined && origin.state === 'alive') run.isWitnessed = true;
+    if (origin.state === 'failed') this.onSilent(origin);
+  }
+
+  /** The origin may have accepted events that have reached nobody. */
+  onSilent(origin: Origin): void {
+    const sender = this.#senders.get(origin.id);
+    const run = sender?.find(origin.incarnation);
+    if (sender === undefined || run === undefined) return;
+    run.close('lost');
+    this.#noteCrash(sender, run);
+    this.#passOn(sender);
+  }
+
+  onForgotten(origin: Origin): void {
+    const { nowMs, timers, revoked } = this.#context;
+    const sender = this.#senders.get(origin.id);
+    if (sender === undefined) return;
+    if (origin.state !== 'failed') this.onSilent(origin);
+    const isWanted = sender.runs.some((run) => run.lastSequence > 0 || run.needsRepair);
+    if (!isWanted) return void this.#senders.delete(origin.id);
+    if (!origin.isTrusted || revoked.has(origin.id, origin.credential.facts)) return this.#release(sender);
+    this.#forgottenUntilMs.set(sender, nowMs + limits.retentionMs);
+    timers.setNoLaterThan('events', nowMs + limits.retentionMs);
+  }
+
+  /** Nothing verifies the credential of a forgotten origin again, so a change of the roots or revocations ends its events. */
+  releaseForgotten(isAffected: (origin: Origin) => boolean = () => true): void {
+    for (const sender of this.#forgottenUntilMs.keys())
+      if (sender.origin !== null && isAffected(sender.origin)) this.#release(sender);
   }
 
   /** Call this method when the timer `events` is due. */
   review(): void {
     const { nowMs, timers } = this.#context;
     this.#trim();
-    for (const [run, atMs] of this.#requestAtMs) {
-      if (run.hasHole && atMs <= nowMs) this.#request(run);
-      if (run.hasHole) timers.setNoLaterThan('events', this.#requestAtMs.get(run) ?? nowMs);
-      else this.#requestAtMs.delete(run);
+    for (const [sender, untilMs] of this.#forgottenUntilMs) {
+      if (untilMs > nowMs) return timers.setNoLaterThan('events', untilMs + expiryStepMs);
+      this.#release(sender);
     }
   }
 
-  #beginRun({ origin, incarnation }: DecodedBundle, previous: EventRun | undefined): EventRun {
-    const isFollowed = previous?.isAnchored === true;
-    if (previous !== undefined)
-      this.#end(previous, isFollowed && (!previous.hasFarewell || incarnation > previous.incarnation + 1));
-    const run = new EventRun(origin, incarnation, isFollowed, (event) => this.#context.emit(event));
-    this.#runs.set(origin, run);
-    return run;
+  #senderFor(origin: Origin): EventSender {
+    const sender = this.#senders.get(origin.id) ?? new EventSender(origin, this.#context);
+    if (!this.#senders.has(origin.id)) this.#senders.set(origin.id, sender);
+    // A forgotten origin has returned.
+    if (sender.origin !== origin) this.#forgottenUntilMs.delete(sender);
+    sender.origin = origin;
+    return sender;
   }
 
-  /** Old batches arrive soon after this member's start. Later, a batch's age may be the lie of a relay. */
-  #reportLateSkip(run: EventRun, lastNumber: number): void {
-    if (this.#context.nowMs > this.#startedAtMs + limits.eventLogMs && run.lacks(lastNumber)) run.reportGap();
+  /** A new incarnation ends the previous incarnation, and the incarnations that this member has missed in between. */
+  #runFor(sender: EventSender, incarnation: number): EventRun | undefined {
+    const previous = sender.runs.at(-1);
+    if (previous === undefined || incarnation <= previous.incarnation) return sender.open(incarnation);
+    previous.close('missing');
+    this.#noteCrash(sender, previous);
+    if (this.#hasJoined || previous.isWitnessed) {
+      const first = Math.max(previous.incarnation + 1, incarnation - limits.maxMissedRuns);
+      if (first > previous.incarnation + 1) sender.onGap();
+      for (let missed = first; missed < incarnation; missed++) {
+        const run = sender.open(missed) as EventRun;
+        run.isWitnessed = true;
+        run.close('missing');
+      }
+    }
+    return sender.open(incarnation);
   }
 
-  #end(run: EventRun, mayLackEnd: boolean): void {
-    run.giveUp();
-    if (mayLackEnd) run.reportGap();
+  /** A peer that has never seen the incarnation must learn of its crash too, even if no batch has left the sender. */
+  #noteCrash(sender: EventSender, run: EventRun): void {
+    if (run.hasFarewell || !run.isWitnessed) return;
+    run.lastSequence = Math.max(1, run.lastSequence);
+    run.lastAtMs = this.#context.nowMs;
+    this.#listener.onNews(sender, run);
   }
 
-  #add(run: EventRun, { number, sinceFirstMs }: BatchHeader, stored: StoredBundle): void {
-    const { hasJoined, nowMs } = this.#context;
+  #noteNews(sender: EventSender, run: EventRun, stored: StoredBundle, via: PeerConnection | null): void {
+    if (stored.bundle.sequence <= run.lastSequence) return;
+    run.lastSequence = stored.bundle.sequence;
+    run.lastAtMs = stored.createdAtMs;
+    run.source = via;
+    this.#listener.onNews(sender, run);
+  }
+
+  /** A young member keeps skipped batches too, because a peer that has run for longer may need them. */
+  #wants(run: EventRun, number: number): boolean {
+    return run.awaits(number) || (this.isYoung && number <= run.skipped.number && !run.has(number));
+  }
+
+  #skipIfOld(sender: EventSender, run: EventRun, number: number, { bundle, createdAtMs }: StoredBundle): void {
+    if (run.hasPassedAny || !this.precedesStart(createdAtMs)) return;
+    // Old batches arrive soon after this member's start. Later, a batch's age may be the lie of a relay.
+    if (!this.isYoung && run.awaits(number)) sender.onGap();
+    run.skip(number, bundle.sequence);
+  }
+
+  #addBatch(sender: EventSender, run: EventRun, { number, sinceFirstMs }: BatchHeader, stored: StoredBundle): void {
+    this.#skipIfOld(sender, run, number, stored);
     // A member that joins in the middle of a run begins with the first batch that it gets.
-    const isUnderWay = stored.createdAtMs - sinceFirstMs < this.#startedAtMs;
-    if (!run.isAnchored && !hasJoined && isUnderWay) run.skip(number - 1, 0);
-    if (!run.lacks(number)) return;
-    const batch = {
-      number,
-      stored,
-      previousSequence: Number.POSITIVE_INFINITY,
-      run,
-      untilMs: nowMs + limits.eventLogMs,
-    };
+    const isUnderWay = this.precedesStart(stored.createdAtMs - sinceFirstMs);
+    if (!run.isAnchored && !this.#hasJoined && isUnderWay) run.skip(number - 1, stored.bundle.sequence - 1);
+    run.isAnchored = true;
+    if (!this.#wants(run, number)) return;
+    const batch = { number, stored, sender, run, untilMs: this.#context.nowMs + limits.eventLogMs };
     run.add(batch);
     this.#log.push(batch);
     this.#logBytes += stored.bundle.bytes.length;
     this.#trim();
+  }
+
+  #passOn(sender: EventSender): void {
+    sender.passOn();
+    for (const run of sender.runs) if (run.needsRepair) this.#listener.onIncomplete(sender, run);
+  }
+
+  #release(sender: EventSender): void {
+    sender.giveUp();
+    sender.origin = null;
+    this.#forgottenUntilMs.delete(sender);
+    for (const run of sender.runs) run.release();
   }
 
   #trim(): void {
@@ -160,37 +263,12 @@ export class EventLog {
     for (let oldest = this.#log[0]; oldest !== undefined; oldest = this.#log[0]) {
       if (oldest.untilMs > nowMs && this.#logBytes <= limits.maxEventLogBytes)
         return timers.setNoLaterThan('events', oldest.untilMs + expiryStepMs);
+      const { sender, run, number, stored } = oldest;
+      // A batch that still waits is passed on first.
+      if (number >= (run.firstWaiting?.number ?? Number.POSITIVE_INFINITY)) sender.giveUp(run);
       this.#log.shift();
-      this.#logBytes -= oldest.stored.bundle.bytes.length;
-      oldest.run.remove(oldest);
+      this.#logBytes -= stored.bundle.bytes.length;
+      run.remove(oldest);
     }
-  }
-
-  /** A missing batch has often only been overtaken, so the first request waits a moment. */
-  #planRequest(run: EventRun): void {
-    if (!run.hasHole) return void this.#requestAtMs.delete(run);
-    if (this.#requestAtMs.has(run)) return;
-    const atMs = this.#context.nowMs + limits.eventReorderMs;
-    this.#requestAtMs.set(run, atMs);
-    this.#context.timers.setNoLaterThan('events', atMs);
-  }
-
-  #request(run: EventRun): void {
-    const { origins, slowdown, nowMs } = this.#context;
-    const origin = origins.get(run.origin);
-    if (origin === undefined || run.requests >= limits.maxEventRequests) return run.giveUp();
-    this.#requestAtMs.set(run, nowMs + slowdown.factor * limits.graftDelayMs * (1 + run.requests / 2));
-    if (isTooBusyForRepair(origin, this.#context)) return;
-    const peer = this.#peerToAsk(origin, run.requests++);
-    // Sequence 0 would also bring the credential and the descriptor.
-    const wanted = [{ prefix: origin.prefix, incarnation: run.incarnation, sequence: Math.max(1, run.passedSequence) }];
-    if (peer !== undefined) this.#outbox.send(peer, { type: 'graft', wanted });
-  }
-
-  /** Returns the parent for every second request, because the parent is nearer to the origin, and otherwise each peer in turn. */
-  #peerToAsk({ parent }: Origin, request: number): PeerConnection | undefined {
-    const { peers, capabilities } = this.#context;
-    const able = peers.connected().filter((peer) => capabilities.peerHas(peer, eventsKind));
-    return request % 2 === 0 && parent !== null && able.includes(parent) ? parent : able[(request >> 1) % able.length];
   }
 }

@@ -1,111 +1,146 @@
 /** The batches of events of one incarnation of an origin: which batch is next, and the recent batches (PROTOCOL 7.16). */
-import type { NodeId } from '../format/bytes.ts';
-import { eventsKind } from '../format/events.ts';
-import type { EngineEvent } from '../output.ts';
+import type { PeerConnection } from '../state/peers.ts';
 import type { StoredBundle } from '../state/stored-bundle.ts';
 
 export interface Batch {
   readonly number: number;
   readonly stored: StoredBundle;
-  /** The sequence of the bundle with the previous batch; infinite while this batch waits, and after a gap. */
-  previousSequence: number;
+}
+
+export interface RunListener {
+  onBatch(run: EventRun, batch: Batch): void;
+  onGap(): void;
 }
 
 export class EventRun {
-  readonly origin: NodeId;
   readonly incarnation: number;
-  /** In the order of their numbers. The batches from `#next` on wait for a missing batch. */
+  /** In the order of their numbers. The batches from `#next` on have not been passed on yet. */
   readonly batches: Batch[] = [];
+  hasFarewell = false;
+  farewell: StoredBundle | null = null;
+  /** The number and the creation time of the newest bundle with a batch or a farewell; the sequence is 0 without one. */
+  lastSequence = 0;
+  lastAtMs: number;
   /** Whether this member knows from the network where its part of the run begins. */
   isAnchored: boolean;
-  hasFarewell = false;
+  /** Whether the incarnation has run since this member's start, so that its crash may have cost this member an event. */
+  isWitnessed = false;
   /** Whether this member has passed on any batch. No later batch can then precede its start, whatever age a relay states. */
   hasPassedAny = false;
   /** The sequence of the last bundle with a batch that this member has passed on or skipped. */
   passedSequence = 0;
+  /** The batches up to this number, in bundles up to this sequence, precede the time of this member. */
+  skipped = { number: 0, sequence: 0 };
   /** The requests for a missing batch since the last progress. */
   requests = 0;
-  readonly #emit: (event: EngineEvent) => void;
+  /** When this member last passed on a peer's request for skipped batches. */
+  forwardedAtMs = Number.NEGATIVE_INFINITY;
+  /** The peer that has delivered the newest bundle, and so most likely has the missing batches. */
+  source: PeerConnection | null = null;
   #next = 1;
   /** The highest number that is known to exist. */
   #highest = 0;
+  /** The missing batches up to this number are a gap. */
+  #lostUpTo = 0;
+  /** An incarnation that is over without a farewell has a `missing` end while peers are asked, and then a `lost` end. */
+  #end: 'settled' | 'missing' | 'lost' = 'settled';
 
-  constructor(origin: NodeId, incarnation: number, isAnchored: boolean, emit: (event: EngineEvent) => void) {
-    this.origin = origin;
+  constructor(incarnation: number, isAnchored: boolean, nowMs: number) {
     this.incarnation = incarnation;
     this.isAnchored = isAnchored;
-    this.#emit = emit;
+    this.lastAtMs = nowMs;
   }
 
   get hasHole(): boolean {
-    return this.#next <= this.#highest;
+    return Math.max(this.#next, this.#lostUpTo + 1) <= this.#highest;
   }
 
-  lacks(number: number): boolean {
-    return number >= this.#next && this.batches[this.#indexOf(number)]?.number !== number;
+  get needsRepair(): boolean {
+    return this.hasHole || this.#end === 'missing';
   }
 
-  /** Notes that the batches up to this number exist. */
-  expect(number: number): void {
-    this.#highest = Math.max(this.#highest, number);
+  /** The first batch that waits to be passed on. */
+  get firstWaiting(): Batch | undefined {
+    return this.batches[this.#indexOf(this.#next)];
   }
 
-  /** Gives up the batches up to this number without a gap, because they precede the time of this member. */
-  skip(number: number, sequence: number): void {
-    if (number < this.#next) return;
-    this.#next = number + 1;
-    this.passedSequence = sequence;
-    this.#passOn();
+  has(number: number): boolean {
+    return this.batches[this.#indexOf(number)]?.number === number;
+  }
+
+  awaits(number: number): boolean {
+    return number >= this.#next && !this.has(number);
   }
 
   add(batch: Batch): void {
     this.batches.splice(this.#indexOf(batch.number), 0, batch);
-    this.expect(batch.number);
-    this.#passOn();
+    this.#highest = Math.max(this.#highest, batch.number);
   }
 
-  /** Removes a batch from the log. A batch that still waits is passed on first. */
   remove(batch: Batch): void {
-    if (batch.number >= this.#next) this.giveUp();
     this.batches.splice(this.batches.indexOf(batch), 1);
   }
 
-  /** Reports a gap for each run of missing batches, and passes on the batches that wait behind them. */
+  setFarewell(farewell: StoredBundle, batchCount: number): void {
+    this.hasFarewell = true;
+    this.farewell = farewell;
+    this.#highest = Math.max(this.#highest, batchCount);
+    this.#end = 'settled';
+  }
+
+  /** Frees what only the peers need. */
+  release(): void {
+    this.farewell = null;
+    this.source = null;
+  }
+
+  /** Passes over the batches up to this number without a gap, because they precede the time of this member. */
+  skip(number: number, sequence: number): void {
+    if (number < this.#next) return;
+    this.#next = number + 1;
+    this.passedSequence = sequence;
+    this.skipped = { number, sequence };
+    this.requests = 0;
+  }
+
+  /** Notes that the incarnation is over. Without a farewell, nobody can know its last batch. */
+  close(end: 'missing' | 'lost'): void {
+    if (!this.hasFarewell && this.isWitnessed && this.#end !== 'lost') this.#end = end;
+  }
+
+  /** Stops waiting for the missing batches up to this number. */
+  giveUpTo(number: number): void {
+    this.#lostUpTo = Math.max(this.#lostUpTo, number);
+    this.requests = 0;
+  }
+
+  /** Stops waiting for any batch that is known to be missing, and for the farewell. */
   giveUp(): void {
-    while (this.hasHole) {
-      this.reportGap();
-      this.#next = this.batches[this.#indexOf(this.#next)]?.number ?? this.#highest + 1;
-      this.#passOn(this.#next);
-    }
+    this.giveUpTo(this.#highest);
+    if (this.#end === 'missing') this.#end = 'lost';
   }
 
-  /** Returns the batches that follow a bundle without a gap. A peer may well have the batches behind a gap. */
-  *following(sequence: number): Generator<StoredBundle> {
-    let last = sequence;
-    for (const { stored, previousSequence } of this.batches) {
-      if (stored.bundle.sequence <= sequence) continue;
-      if (previousSequence > last) return;
-      last = stored.bundle.sequence;
-      yield stored;
+  /** Passes on the batches and the gaps that are due. Returns false if the run still waits for a batch or for its end. */
+  passOn(listener: RunListener): boolean {
+    while (this.#next <= this.#highest) {
+      const batch = this.firstWaiting;
+      if (batch?.number === this.#next) {
+        this.#next += 1;
+        this.passedSequence = batch.stored.bundle.sequence;
+        this.requests = 0;
+        this.hasPassedAny = true;
+        listener.onBatch(this, batch);
+      } else if (this.#next <= this.#lostUpTo) {
+        this.#next = Math.min(batch?.number ?? Number.POSITIVE_INFINITY, this.#lostUpTo + 1);
+        listener.onGap();
+      } else {
+        return false;
+      }
     }
-  }
-
-  reportGap(): void {
-    this.#emit({ type: 'events-missed', origin: this.origin });
-  }
-
-  /** @param afterGap the number of the batch that follows a gap */
-  #passOn(afterGap = 0): void {
-    for (let index = this.#indexOf(this.#next); this.batches[index]?.number === this.#next; index++) {
-      const batch = this.batches[index] as Batch;
-      const { bundle } = batch.stored;
-      if (batch.number !== afterGap) batch.previousSequence = this.passedSequence;
-      this.#next += 1;
-      this.passedSequence = bundle.sequence;
-      this.requests = 0;
-      this.hasPassedAny = true;
-      this.#emit({ type: 'events-received', origin: this.origin, batch: bundle.payload(eventsKind) as Uint8Array });
-    }
+    if (this.#end === 'missing') return false;
+    if (this.#end === 'lost') listener.onGap();
+    this.#end = 'settled';
+    return true;
   }
 
   /** Returns the index of the first batch whose number is not below `number`. That batch is usually near the end. */

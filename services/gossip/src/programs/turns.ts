@@ -10,14 +10,17 @@ import type { Context } from '../state/context.ts';
 /** Other senders may finish, so a long wait is computed anew after this time. */
 const maxWaitMs = 100;
 
+/** @param eventCount the number of events in the records; 0 for values */
+type Publish = (records: readonly BundleRecord[], eventCount: number) => void;
+
 export class Turns {
   readonly #context: Context;
-  readonly #publish: (records: readonly BundleRecord[]) => void;
+  readonly #publish: Publish;
   #isWanted = false;
   #usedAtMs = Number.NEGATIVE_INFINITY;
   #batches = { incarnation: 0, count: 0, firstAtMs: 0 };
 
-  constructor(context: Context, publish: (records: readonly BundleRecord[]) => void) {
+  constructor(context: Context, publish: Publish) {
     this.#context = context;
     this.#publish = publish;
   }
@@ -46,14 +49,18 @@ export class Turns {
   }
 
   publishValues(records: readonly BundleRecord[]): void {
-    this.#usedAtMs = this.#context.nowMs;
-    this.#publish(records);
+    this.#useTurn(records, 0);
   }
 
   publishEvents(events: readonly ProgramEvent[]): void {
     const { incarnation, nowMs } = this.#context;
     if (this.batchCount === 0) this.#batches = { incarnation, count: 0, firstAtMs: nowMs };
     const header = { number: ++this.#batches.count, sinceFirstMs: Math.round(nowMs - this.#batches.firstAtMs) };
-    this.publishValues([{ kind: eventsKind, payload: encodeBatch(header, events) }]);
+    this.#useTurn([{ kind: eventsKind, payload: encodeBatch(header, events) }], events.length);
+  }
+
+  #useTurn(records: readonly BundleRecord[], eventCount: number): void {
+    this.#usedAtMs = this.#context.nowMs;
+    this.#publish(records, eventCount);
   }
 }

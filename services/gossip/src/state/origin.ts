@@ -75,6 +75,8 @@ export class Origin {
   // Written by replicas.ts.
   /** What kind of replica the origin's descriptor declares; null for a machine. */
   replica: 'node' | 'program' | null = null;
+  /** Whether the origin's descriptor declares a program, which may send events. */
+  isProgram = false;
 
   // Written by failure-detector.ts.
   /** Null at first, if only historical bundles have arrived. */

@@ -17,6 +17,11 @@ const timerNames = [
   'questions',
   'turn',
   'events',
+  'event-repair',
+  'announce-runs',
+  'fetch-runs',
+  'isolation',
+  'handover',
 ] as const;
 
 export type EngineTimer = (typeof timerNames)[number];

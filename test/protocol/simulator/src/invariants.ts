@@ -35,6 +35,8 @@ export class Invariants implements Watcher {
   readonly #newest: Float64Array[] = [];
   /** By observer and origin: the incarnation that left. */
   readonly #left = new Map<string, number>();
+  /** The pairs of observer and origin in which the observer has forgotten the origin. */
+  readonly #forgotten = new Set<string>();
   readonly #repairedBytes: number[] = [];
   #repairSinceMs = 0;
 
@@ -83,6 +85,7 @@ export class Invariants implements Watcher {
     if (node.attack !== null) return;
     if (event.type === 'bundle-merged') this.#checkMerge(node, event);
     else if (event.type === 'member-changed') this.#checkMember(node, event);
+    else if (event.type === 'member-forgotten') this.#forgotten.add(`${node.index} ${event.origin}`);
   }
 
   #checkMerge(node: SimulatedNode, event: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
@@ -106,6 +109,9 @@ export class Invariants implements Watcher {
       newest = grown;
       this.#newest[node.index] = grown;
     }
+    // Only a newer bundle may bring a forgotten origin back. The observer then fetches the origin's other records again.
+    const isReturn = this.#forgotten.size > 0 && this.#forgotten.delete(`${node.index} ${event.origin}`);
+    if (isReturn && key > Math.max(...newest.subarray(at, at + kindsInOrder))) newest.fill(0, at, at + kindsInOrder);
     for (let i = 0; i < event.kinds.length; i++) {
       const kind = event.kinds[i] as number;
       if (kind >= kindsInOrder) continue;

@@ -29,6 +29,9 @@ const shortest: { readonly [T in Message['type']]: Extract<Message, { type: T }>
   live: { type: 'live', reader: nothing, bundle: { hops: 0, ageMs: 0, bytes: nothing } },
   question: { type: 'question', ...exchange, asked: [] },
   answer: { type: 'answer', ...exchange, origin: nothing },
+  runs: { type: 'runs', runs: [] },
+  'receipt-request': { type: 'receipt-request', incarnation: 0, sequences: [] },
+  receipt: { type: 'receipt', incarnation: 0, sequences: [] },
 };
 const pushes: Readonly<Record<Push['path'], string>> = {
   eager: 'push eager',

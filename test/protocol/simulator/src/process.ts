@@ -48,7 +48,7 @@ export function createSimulatedEngine(
     },
     capabilities: node.capabilities,
     kindRoles,
-    advertise: node.address,
+    advertise: node.isAdvertised ? node.address : null,
     sampleIntervalMs: options.sampleIntervalMs,
     isIdleEnabled: options.isIdleEnabled ?? false,
     connections: node.connections ?? options.connections,

@@ -29,6 +29,8 @@ export interface SimulatedLink {
 export class SimulatedNode {
   readonly index: number;
   address: Address;
+  /** If false, the next process advertises no address, so no member dials it. */
+  isAdvertised = true;
   /** The private network of this machine. Null if no router stands before the machine. */
   branch: Branch | null = null;
   /** The source address of the packets that leave the branch. */

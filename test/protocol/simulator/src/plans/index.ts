@@ -20,6 +20,7 @@ import { partitionHeals } from './partition-heals.ts';
 import { pauses } from './pauses.ts';
 import { programBudget, programFlood } from './program-budget.ts';
 import { questions } from './questions.ts';
+import { shortLives } from './short-lives.ts';
 import { slow } from './slow.ts';
 import { longStalls, shortStalls } from './stalled-death.ts';
 import { steady } from './steady.ts';
@@ -44,6 +45,7 @@ export const plans: readonly Plan[] = [
   watchedNodes,
   questions,
   events,
+  shortLives,
   programBudget,
   programFlood,
   zones,

@@ -1,0 +1,165 @@
+/**
+ * Finds the batches that no later batch reveals as missing (PROTOCOL 7.19). Each member tells its peers how far a run goes
+ * when the run has paused, and tells a new peer of all recent runs. So a member that was stalled or cut off learns even of a
+ * short job that has come and gone meanwhile.
+ *
+ * An announcement is not signed, so it only causes requests. Signed bundles decide which batches exist.
+ */
+import { isTooBusyForRepair } from '../admission/program-limits.ts';
+import type { Outbox } from '../dissemination/outbox.ts';
+import { toHex } from '../format/bytes.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
+import type { AnnouncedRun } from '../format/message.ts';
+import { limits } from '../limits.ts';
+import type { Context } from '../state/context.ts';
+import type { Origin } from '../state/origin.ts';
+import type { PeerConnection } from '../state/peers.ts';
+import type { EventLog } from './event-log.ts';
+import type { EventRun } from './event-run.ts';
+import type { EventSender } from './event-sender.ts';
+
+/** A run of which peers have announced more than this member has. */
+interface MissingRun extends Omit<AnnouncedRun, 'ageMs'> {
+  readonly lastAtMs: number;
+  /** The peer to ask next comes first. */
+  readonly announcers: PeerConnection[];
+  requests: number;
+}
+
+export class RunAnnouncements {
+  readonly #context: Context;
+  readonly #outbox: Outbox;
+  readonly #log: EventLog;
+  readonly #news = new Map<EventRun, EventSender>();
+  /** The new peers whose capabilities have not arrived yet. */
+  readonly #newPeers = new Set<PeerConnection>();
+  /** By prefix and incarnation. */
+  readonly #missing = new Map<string, MissingRun>();
+
+  constructor(context: Context, outbox: Outbox, log: EventLog) {
+    this.#context = context;
+    this.#outbox = outbox;
+    this.#log = log;
+  }
+
+  onNews(sender: EventSender, run: EventRun): void {
+    const { nowMs, timers } = this.#context;
+    this.#news.set(run, sender);
+    timers.setNoLaterThan('announce-runs', Math.max(nowMs + limits.graftDelayMs, run.lastAtMs + limits.runPauseMs));
+  }
+
+  /** Call this method when the timer `announce-runs` is due. */
+  announce(): void {
+    const { nowMs, timers, peers } = this.#context;
+    const paused = [...this.#news].filter(([run]) => run.lastAtMs + limits.runPauseMs <= nowMs);
+    for (const [run] of paused) this.#news.delete(run);
+    if (this.#news.size > 0) timers.setNoLaterThan('announce-runs', nowMs + limits.dataAnnounceIntervalMs);
+    const runs = paused.flatMap(([run, sender]) => this.#describe(sender, run));
+    for (const peer of peers.connected()) this.#send(peer, runs);
+  }
+
+  onPeerUp(peer: PeerConnection): void {
+    this.#newPeers.add(peer);
+    this.informNewPeers();
+  }
+
+  onPeerDown(peer: PeerConnection): void {
+    this.#newPeers.delete(peer);
+  }
+
+  /** Call this method when the capabilities of a member have arrived. */
+  informNewPeers(): void {
+    for (const peer of this.#newPeers) {
+      if (!this.#context.capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) continue;
+      this.#newPeers.delete(peer);
+      const senders = [...this.#log.senders()];
+      this.#send(
+        peer,
+        senders.flatMap((sender) => sender.runs.flatMap((run) => this.#describe(sender, run))),
+      );
+    }
+  }
+
+  onAnnounced(peer: PeerConnection, runs: readonly AnnouncedRun[]): void {
+    const { nowMs, timers } = this.#context;
+    for (const { prefix, incarnation, sequence, ageMs } of runs) {
+      const lastAtMs = nowMs - ageMs;
+      // An older run that has ended before this member's start is of no use to this member or to its peers.
+      if (ageMs > limits.eventLogMs && this.#log.precedesStart(lastAtMs)) continue;
+      const key = `${toHex(prefix)} ${incarnation}`;
+      const known = this.#missing.get(key);
+      const others = known?.announcers.filter((other) => other !== peer) ?? [];
+      const announcers = [peer, ...others].slice(0, limits.maxAnnouncers);
+      const missing = {
+        prefix: prefix.slice(),
+        incarnation,
+        sequence: Math.max(sequence, known?.sequence ?? 0),
+        lastAtMs,
+        announcers,
+        requests: 0,
+      };
+      if (!this.#lacks(missing)) continue;
+      if (known === undefined && this.#missing.size >= limits.maxMissing)
+        return this.#context.reportLimitReached('maxMissing');
+      this.#missing.set(key, missing);
+      this.#expectIfEarlier(missing);
+      timers.setNoLaterThan('fetch-runs', nowMs + limits.eventReorderMs);
+    }
+  }
+
+  /** Call this method before the log gets the first bundle of an origin, so that the origin's earlier runs keep their turn. */
+  onNewOrigin(origin: Origin): void {
+    for (const missing of this.#missing.values())
+      if (origin.compareToPrefix(missing.prefix) === 0) this.#expectIfEarlier(missing);
+  }
+
+  /** Call this method when the timer `fetch-runs` is due. */
+  fetch(): void {
+    const { nowMs, timers, slowdown, catchUpPhase } = this.#context;
+    for (const [key, missing] of catchUpPhase.isActive ? [] : this.#missing) {
+      const peer = missing.announcers.shift();
+      if (peer === undefined || missing.requests >= limits.maxEventRequests || !this.#lacks(missing))
+        this.#missing.delete(key);
+      else if (peer.phase === 'connected') this.#request(peer, missing);
+    }
+    if (this.#missing.size > 0) timers.setNoLaterThan('fetch-runs', nowMs + 2 * slowdown.factor * limits.graftDelayMs);
+  }
+
+  #request(peer: PeerConnection, missing: MissingRun): void {
+    const { prefix, incarnation } = missing;
+    missing.announcers.push(peer);
+    this.#expectIfEarlier(missing);
+    const origin = this.#context.origins.findByPrefix(prefix);
+    // The comparison with a new peer brings the current records anyway.
+    if (peer.catchUp !== null || (origin !== undefined && isTooBusyForRepair(origin, this.#context))) return;
+    missing.requests += 1;
+    const sequence = origin === undefined ? 0 : (this.#log.senderOf(origin.id)?.find(incarnation)?.lastSequence ?? 0);
+    this.#outbox.send(peer, { type: 'graft', wanted: [{ prefix, incarnation, sequence }] });
+  }
+
+  #expectIfEarlier({ prefix, incarnation, lastAtMs }: MissingRun): void {
+    const origin = this.#context.origins.findByPrefix(prefix) ?? this.#log.findByPrefix(prefix)?.origin ?? null;
+    if (origin !== null && incarnation < origin.incarnation) this.#log.expectEarlierRun(origin, incarnation, lastAtMs);
+  }
+
+  #lacks({ prefix, incarnation, sequence }: MissingRun): boolean {
+    const sender = this.#log.findByPrefix(prefix);
+    if (sender?.id === this.#context.config.self) return false;
+    const run = sender?.find(incarnation);
+    // Sequence 1 stands for a crash before any batch.
+    return run === undefined || Math.max(1, run.lastSequence) < sequence;
+  }
+
+  /** Returns nothing for a run that has no events, that is too old, or that this member could not send. */
+  #describe({ origin }: EventSender, { incarnation, lastSequence, lastAtMs }: EventRun): AnnouncedRun[] {
+    const ageMs = this.#context.nowMs - lastAtMs;
+    if (lastSequence === 0 || ageMs > limits.retentionMs || origin?.isTrusted !== true) return [];
+    return [{ prefix: origin.prefix, incarnation, sequence: lastSequence, ageMs }];
+  }
+
+  #send(peer: PeerConnection, runs: readonly AnnouncedRun[]): void {
+    if (!this.#context.capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) return;
+    for (let from = 0; from < runs.length; from += limits.maxRequestedOrigins)
+      this.#outbox.send(peer, { type: 'runs', runs: runs.slice(from, from + limits.maxRequestedOrigins) });
+  }
+}
