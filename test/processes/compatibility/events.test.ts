@@ -104,6 +104,8 @@ describe.skipIf(skipReason !== '')(`Events and values beside ${lastRelease}${ski
     for (const key of keys) await Promise.all([database.broadcast('invalidated', Buffer.from(key)), setTimeout(5)]);
     await expect.poll(() => lines.at(-1), poll).toBe(keys.at(-1));
     expect(lines).toEqual(['joined', ...keys]);
+    // The cache must still run to confirm the last events.
+    await database.stop();
   });
 
   it('a node of the last release relays events, and shows no fault', async () => {

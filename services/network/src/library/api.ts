@@ -43,7 +43,7 @@ export interface NetworkOptions {
   readonly ephemeral?: boolean | undefined;
   /**
    * Gets what goes wrong while the network runs, such as an error of a listener, or the reason why no other member can be
-   * reached. The library writes no output, so these errors are lost without this option.
+   * reached. Without this option, each error becomes a warning of the process, once.
    */
   readonly onError?: ((error: Error) => void) | undefined;
   /**
@@ -82,7 +82,10 @@ export interface Broadcast {
 }
 
 export interface Gap {
-  /** The member of which events were lost, or may have been lost. They may have had any topic. */
+  /**
+   * The member of which events were lost, or may have been lost. They may have had any topic. If this member was cut off for
+   * so long that the senders are unknown, the origin is this member itself.
+   */
   readonly origin: Member;
 }
 
@@ -126,9 +129,10 @@ export interface Network {
    */
   readonly subscribe: (topic: string, listener: (message: Message) => unknown) => () => void;
   /**
-   * Sends an event to every member that is connected now. This is no durable queue. The promise resolves when the event is
+   * Sends an event to every running member. This is no durable queue. The promise resolves when the event is
    * in the next batch, so a sender that awaits it is slowed to the rate that the network allows. The promise rejects if the
-   * topic or the value exceeds a limit, if too many events wait, or if the network has stopped.
+   * topic or the value exceeds a limit, if too many events wait, after a wait of 30 s, or if the network has stopped.
+   * An accepted event lives for 30 s. If it reaches no other member in that time, `onError` or `stop` says so.
    */
   readonly broadcast: (topic: string, value: Uint8Array) => Promise<void>;
   /**
@@ -165,7 +169,11 @@ export interface Network {
   readonly metricsFrom: (registry: MetricRegistry) => () => void;
   /** Returns the members that this member knows, including itself. */
   readonly members: () => Member[];
-  /** Sends the last values and events and a farewell, closes the port, and releases the folder. */
+  /**
+   * Waits for up to 5 s until another member has the last events and values, and until the listeners have their waiting
+   * events. Then says farewell, closes the port, and releases the folder. The promise rejects only if events or values are
+   * lost. The network has stopped then too.
+   */
   readonly stop: () => Promise<void>;
 }
 

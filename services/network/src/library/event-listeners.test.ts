@@ -1,15 +1,17 @@
 import { setImmediate } from 'node:timers/promises';
 import { encodeBatch } from '@starling/gossip';
 import { expect, it } from 'vitest';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import type { Broadcast } from './api.ts';
 import { EventListeners } from './event-listeners.ts';
 
 function openListeners() {
   const errors: string[] = [];
-  const listeners = new EventListeners(
-    (id) => ({ id, name: id, labels: {}, state: 'alive' }),
-    ({ message }) => errors.push(message),
-  );
+  const time = new VirtualTime();
+  const listeners = new EventListeners((id) => ({ id, name: id, labels: {}, state: 'alive' }), {
+    scheduler: time.scheduler,
+    onError: ({ message }) => errors.push(message),
+  });
   const receive = (topic: string, byte: number, bytes = 1, origin = 'a'): Promise<void> => {
     const batch = encodeBatch({ number: 1, sinceFirstMs: 0 }, [{ topic, value: new Uint8Array(bytes).fill(byte) }]);
     listeners.onEvent({ type: 'events-received', origin, batch });
@@ -27,7 +29,7 @@ function openListeners() {
     );
     return { seen, end };
   };
-  return { listeners, errors, receive, follow };
+  return { listeners, errors, receive, follow, time };
 }
 
 it('a listener gets the events of its topic and every gap in their order, until it is ended', async () => {
@@ -83,6 +85,33 @@ it('a listener that throws, rejects or changes its value harms no other call', a
     [1, 2],
   ]);
   expect(new Set(errors)).toEqual(new Set(['at 9', 'later'].map((text) => `A listener of "heat" has failed: ${text}`)));
+});
+
+it('a listener that hangs is reported once, and so are its dropped events', async () => {
+  const { errors, receive, follow, time } = openListeners();
+  follow('heat', () => new Promise(() => undefined));
+  follow('heat', () => Promise.resolve());
+  await receive('heat', 1);
+  await time.advance(9_000);
+  expect(errors).toEqual([]);
+  await time.advance(60_000);
+  for (let index = 0; index < 600; index++) await receive('heat', 1, 8_192);
+  expect(errors).toEqual([
+    expect.stringContaining('"heat" has not finished after 10 s'),
+    expect.stringContaining('events are dropped'),
+  ]);
+});
+
+it('a stop gives a slow listener time for its waiting events, and reports the events that remain', async () => {
+  const { listeners, errors, receive, follow, time } = openListeners();
+  const sleep = (ms: number) => () => new Promise<void>((resolve) => void time.scheduler.after(ms, resolve));
+  const [quick, slow] = [follow('heat', sleep(100)), follow('heat', sleep(2_000))];
+  for (let index = 0; index < 20; index++) await receive('heat', index);
+  const finished = listeners.finish(5_000);
+  for (let step = 0; step < 100; step++) await time.advance(100);
+  await finished;
+  expect([quick.seen.length, slow.seen.length]).toEqual([20, 3]);
+  expect(errors).toEqual([expect.stringContaining('"heat" had not got 17 of its events')]);
 });
 
 it('onBroadcast names a missing onGap', () => {

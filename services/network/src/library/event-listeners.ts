@@ -3,16 +3,26 @@
  * promise has settled. A full queue drops events and reports a gap, so a slow listener costs bounded memory and delays nobody.
  */
 import { decodeEvents, type EngineEvent, type NodeId } from '@starling/gossip';
+import type { Scheduler } from '@starling/runtime';
 import type { Broadcast, Gap, Member, Network } from './api.ts';
 import { type ErrorListener, listenerError } from './error-listener.ts';
 import { copyOf } from './followers.ts';
 import { checkTopic } from './own-topics.ts';
+import { waitUntil } from './wait-until.ts';
 
 type Listener = Parameters<Network['onBroadcast']>[1];
 type GapListener = Parameters<Network['onBroadcast']>[2];
 
 /** Limits of the events that wait for one listener. Half of the count exceeds what one message of a peer can bring. */
 const maxQueued = { events: 100_000, bytes: 8_388_608 } as const;
+
+/** A listener counts as hanging if its promise has not settled after this time. */
+const hangMs = 10_000;
+
+interface Reporting {
+  readonly scheduler: Pick<Scheduler, 'after'>;
+  readonly onError: ErrorListener;
+}
 
 interface Amount {
   events: number;
@@ -23,27 +33,37 @@ class ListenerQueue {
   readonly topic: string;
   readonly #listener: Listener;
   readonly #onGap: GapListener;
-  readonly #onError: ErrorListener;
+  readonly #reporting: Reporting;
   #waiting: (Broadcast | Gap)[] = [];
+  #waitingCount = 0;
   /** The origins whose last entry in `#waiting` is a gap. */
   readonly #gaps = new Set<NodeId>();
   readonly #queued: Amount = { events: 0, bytes: 0 };
   readonly #queuedByOrigin = new Map<NodeId, Amount>();
   #state: 'idle' | 'delivering' | 'ended' = 'idle';
+  /** The faults that were reported since the queue was last empty. */
+  readonly #reported = new Set<string>();
 
-  constructor(topic: string, listener: Listener, onGap: GapListener, onError: ErrorListener) {
+  constructor(topic: string, listener: Listener, onGap: GapListener, reporting: Reporting) {
     this.topic = topic;
     this.#listener = listener;
     this.#onGap = onGap;
-    this.#onError = onError;
+    this.#reporting = reporting;
+  }
+
+  /** The events and gaps for which no call has begun. */
+  get waitingCount(): number {
+    return this.#waitingCount;
   }
 
   addEvent(origin: Member, value: Uint8Array): void {
     // An origin leaves as much room as it takes, so a flood displaces no event of another origin.
     const own = this.#queuedByOrigin.get(origin.id) ?? { events: 0, bytes: 0 };
     const { events, bytes } = this.#queued;
-    if (events + own.events >= maxQueued.events || bytes + own.bytes + 2 * value.length > maxQueued.bytes)
+    if (events + own.events >= maxQueued.events || bytes + own.bytes + 2 * value.length > maxQueued.bytes) {
+      this.#reportOnce('is too slow, so events are dropped. Its onGap is called when the listener has caught up.');
       return this.addGap(origin);
+    }
     this.#count(origin.id, 1, value.length);
     this.#gaps.delete(origin.id);
     // The listener gets a copy, because a changed byte would damage the signed bundle that this member relays.
@@ -63,6 +83,7 @@ class ListenerQueue {
 
   #add(entry: Broadcast | Gap): void {
     this.#waiting.push(entry);
+    this.#waitingCount += 1;
     if (this.#state !== 'idle') return;
     this.#state = 'delivering';
     // A listener runs outside the steps of the engine, so the listener may broadcast, stop or throw.
@@ -78,16 +99,35 @@ class ListenerQueue {
       for (let entry = entries.pop(); entry !== undefined && this.#state !== 'ended'; entry = entries.pop()) {
         try {
           const result = this.#call(entry);
-          if (typeof (result as PromiseLike<unknown> | undefined)?.then === 'function') await result;
+          if (typeof (result as PromiseLike<unknown> | undefined)?.then === 'function') await this.#watch(result);
         } catch (error) {
-          this.#onError(listenerError(`"${this.topic}"`, error));
+          this.#reporting.onError(listenerError(`"${this.topic}"`, error));
         }
       }
     }
     if (this.#state !== 'ended') this.#state = 'idle';
+    this.#reported.clear();
+  }
+
+  async #watch(result: unknown): Promise<void> {
+    const timeout = this.#reporting.scheduler.after(hangMs, () =>
+      this.#reportOnce(`has not finished after ${hangMs / 1_000} s. Its next events wait until its promise settles.`),
+    );
+    try {
+      await result;
+    } finally {
+      timeout.cancel();
+    }
+  }
+
+  #reportOnce(fault: string): void {
+    if (this.#state === 'ended' || this.#reported.has(fault)) return;
+    this.#reported.add(fault);
+    this.#reporting.onError(new Error(`A listener of "${this.topic}" ${fault}`));
   }
 
   #call(entry: Broadcast | Gap): unknown {
+    this.#waitingCount -= 1;
     const origin = copyOf(entry.origin);
     if (!('value' in entry)) return this.#onGap({ origin });
     this.#count(origin.id, -1, -entry.value.length);
@@ -107,12 +147,13 @@ class ListenerQueue {
 
 export class EventListeners {
   readonly #memberOf: (id: NodeId) => Member;
-  readonly #onError: ErrorListener;
+  readonly #reporting: Reporting;
   readonly #queues = new Set<ListenerQueue>();
+  #isFinishing = false;
 
-  constructor(memberOf: (id: NodeId) => Member, onError: ErrorListener) {
+  constructor(memberOf: (id: NodeId) => Member, reporting: Reporting) {
     this.#memberOf = memberOf;
-    this.#onError = onError;
+    this.#reporting = reporting;
   }
 
   /** Returns the function that ends the calls. @throws TypeError or RangeError */
@@ -123,7 +164,7 @@ export class EventListeners {
       throw new TypeError(
         `onBroadcast of "${topic}" needs a third argument, the function that is called when events are lost.`,
       );
-    const queue = new ListenerQueue(topic, listener, onGap, this.#onError);
+    const queue = new ListenerQueue(topic, listener, onGap, this.#reporting);
     this.#queues.add(queue);
     return () => {
       queue.end();
@@ -131,14 +172,29 @@ export class EventListeners {
     };
   }
 
-  clear(): void {
-    for (const queue of this.#queues) queue.end();
+  /** Takes no further event, and gives the listeners this time for the events that wait. */
+  async finish(timeoutMs: number): Promise<void> {
+    const { scheduler, onError } = this.#reporting;
+    this.#isFinishing = true;
+    // A running call is not awaited, because that call may itself await `stop`.
+    await waitUntil(scheduler, timeoutMs, () => this.#queues.values().every(({ waitingCount }) => waitingCount === 0));
+    for (const queue of this.#queues) {
+      const { topic, waitingCount } = queue;
+      if (waitingCount > 0)
+        onError(
+          new Error(
+            `The network has stopped while a slow listener of "${topic}" had not got ${waitingCount} of its events.`,
+          ),
+        );
+      queue.end();
+    }
     this.#queues.clear();
   }
 
   /** Call this method for every event of the engine. */
   onEvent(event: EngineEvent): void {
-    if (this.#queues.size === 0 || (event.type !== 'events-received' && event.type !== 'events-missed')) return;
+    if (event.type !== 'events-received' && event.type !== 'events-missed') return;
+    if (this.#queues.size === 0 || this.#isFinishing) return;
     const origin = this.#memberOf(event.origin);
     const events = event.type === 'events-received' ? decodeEvents(event.batch) : null;
     for (const queue of this.#queues) {

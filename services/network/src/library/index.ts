@@ -2,7 +2,7 @@
  * `starling-telemetry/network`: lets any Node.js program join a Starling network (docs/network/README.md).
  *
  * This file opens the real folder, key, certificates and sockets, and program.ts runs topics and members on them. The
- * library takes over no part of its process: it installs no signal handler, sets no flag of V8, and writes no output.
+ * library takes over no part of its process: it installs no signal handler, sets no flag of V8, and has no log.
  */
 import { openFilesSource } from '../certificates/certificate-source.ts';
 import { certificateFile } from '../certificates/saved-certificate.ts';

@@ -1,6 +1,8 @@
-/** Settles the promise `network.joined`. */
+/** Settles the promise `network.joined`, and tells whether this member is alone. */
+import type { EngineEvent } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
 import type { LocalMember } from '../local-member.ts';
+import type { KnownState } from '../members/member-list.ts';
 
 /** A member that may be the first of its network waits this long for a peer. */
 const firstMemberWaitMs = 2_000;
@@ -10,9 +12,13 @@ export class Joining {
   readonly #member: LocalMember;
   readonly #scheduler: Pick<Scheduler, 'after'>;
   #settle: { readonly resolve: () => void; readonly reject: (error: Error) => void } | null = null;
+  readonly #mayBeAlone: boolean;
   #isWaitOver = false;
+  #peers = 0;
 
-  constructor(member: LocalMember, scheduler: Pick<Scheduler, 'after'>) {
+  /** @param mayBeAlone true if this member may be the only one although it is no seed */
+  constructor(member: LocalMember, scheduler: Pick<Scheduler, 'after'>, mayBeAlone: boolean) {
+    this.#mayBeAlone = mayBeAlone;
     this.#member = member;
     this.#scheduler = scheduler;
     this.joined = new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
@@ -24,16 +30,38 @@ export class Joining {
   start(): void {
     this.#scheduler.after(firstMemberWaitMs, () => {
       this.#isWaitOver = true;
-      this.review();
+      this.#review();
     });
   }
 
-  /** Call this method after every event of the engine. */
-  review(): void {
+  get hasPeers(): boolean {
+    return this.#peers > 0;
+  }
+
+  /** Whether this member has no peer, and knows of no other member that may still run. */
+  get isAlone(): boolean {
+    const isPresent = ({ state }: KnownState): boolean => state === 'alive' || state === 'suspect';
+    return !this.hasPeers && this.#member.members.states().filter(isPresent).length <= 1;
+  }
+
+  /** Whether this member is the whole network, as a first seed is. */
+  get isAloneOnPurpose(): boolean {
+    return this.isAlone && (this.#mayBeAlone || !this.#member.hasSeeds() || this.#isLoneSeed());
+  }
+
+  /** Call this method for every event of the engine. */
+  onEvent({ type }: EngineEvent): void {
+    if (type === 'peer-up') this.#peers += 1;
+    if (type === 'peer-down') this.#peers -= 1;
+    this.#review();
+  }
+
+  #review(): void {
     if (this.#settle === null || !this.#isComplete()) return;
     // The listeners get the members and their values in this turn of the scheduler, before the program continues.
     this.#scheduler.after(0, () => {
       if (!this.#isComplete()) return;
+      if (!this.hasPeers) this.#member.driver.feed({ type: 'alone-on-purpose' });
       this.#settle?.resolve();
       this.#settle = null;
     });
@@ -45,9 +73,11 @@ export class Joining {
   }
 
   #isComplete(): boolean {
-    const { engine } = this.#member;
-    if (engine.knowsAllMembers()) return true;
-    // Without a peer, the only seed that is known to run is this member itself.
-    return this.#isWaitOver && engine.statistics().peers === 0 && (!this.#member.hasSeeds() || engine.hasRunningSeed());
+    return this.#member.engine.knowsAllMembers() || this.#isLoneSeed();
+  }
+
+  /** Without a peer, the only seed that is known to run is this member itself. */
+  #isLoneSeed(): boolean {
+    return this.#isWaitOver && !this.hasPeers && (!this.#member.hasSeeds() || this.#member.engine.hasRunningSeed());
   }
 }

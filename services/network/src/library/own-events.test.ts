@@ -5,7 +5,8 @@ import { OwnEvents } from './own-events.ts';
 import { Sender } from './sender.ts';
 
 function openEvents() {
-  const events = new OwnEvents();
+  const time = new VirtualTime();
+  const events = new OwnEvents(time.scheduler);
   const inputs: Input[] = [];
   const sender = new Sender((input) => inputs.push(input), [events]);
   const batches = () => inputs.flatMap((input) => (input.type === 'events-submitted' ? [input.events] : []));
@@ -15,7 +16,7 @@ function openEvents() {
       () => outcomes.push('accepted'),
       ({ message }: Error) => outcomes.push(message),
     );
-  return { events, sender, batches, add, outcomes, time: new VirtualTime() };
+  return { events, sender, batches, add, outcomes, time };
 }
 
 it('a burst shares one batch, and the events beyond that batch make their caller wait for a turn', async () => {
@@ -47,6 +48,19 @@ it.each([
   const { events, add } = openEvents();
   for (let index = 0; index < count; index++) add(new Uint8Array(bytes));
   expect(() => events.add('a', new Uint8Array(bytes))).toThrow(`because ${count} events of`);
+});
+
+it('an event that gets no room in a batch is rejected after 30 s, and is never sent', async () => {
+  const { sender, batches, add, outcomes, time } = openEvents();
+  for (const byte of [1, 2, 3]) add(Buffer.alloc(7_000, byte));
+  await time.advance(29_000);
+  add(Buffer.alloc(7_000, 4));
+  expect(outcomes).toHaveLength(2);
+  await time.advance(2_000);
+  for (let turn = 0; turn < 2; turn++) sender.onTurn();
+  await time.advance(60_000);
+  expect(outcomes.slice(2)).toEqual([expect.stringContaining('has waited for 30 s'), 'accepted']);
+  expect(batches().map((batch) => batch.map(({ value }) => value[0]))).toEqual([[1, 2], [4]]);
 });
 
 it('a stop without a turn sends every accepted event, and rejects the other events', async () => {

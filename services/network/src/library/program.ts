@@ -14,7 +14,9 @@ import type { MemberList } from '../members/member-list.ts';
 import { SnapshotPublisher } from '../snapshots/snapshot-publisher.ts';
 import { TraceParticipant } from '../traces/participant.ts';
 import type { Member, TestMember } from './api.ts';
+import { DeliveryWatch, handoverMs } from './delivery-watch.ts';
 import { EventListeners } from './event-listeners.ts';
+import { rememberEventOrigins } from './event-origins.ts';
 import { Joining } from './joining.ts';
 import { labelMaskOf } from './label-mask.ts';
 import { watchNetworkFaults, watchOverBudget } from './network-faults.ts';
@@ -32,6 +34,8 @@ export interface ProgramOptions {
   readonly version: string;
   readonly operatorKeys: readonly string[];
   readonly isReplica: boolean;
+  /** True if the member may be the only member although it is no seed, as in a test network. */
+  readonly mayBeAlone?: boolean;
   /** Must not throw. */
   readonly onError: (error: Error) => void;
 }
@@ -44,7 +48,7 @@ export interface RunningProgram extends TestMember {
 /** @throws StartError */
 export async function startProgram(resources: MemberResources, options: ProgramOptions): Promise<RunningProgram> {
   const { settings, identity, clock } = resources;
-  const { version, operatorKeys, isReplica, onError } = options;
+  const { version, operatorKeys, isReplica, mayBeAlone = false, onError } = options;
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
   const reportFaults = watchNetworkFaults(clock.now(), onError);
   const reportOverBudget = watchOverBudget(onError);
@@ -77,7 +81,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   };
   const readAndSample = async (): Promise<void> => {
     await ownMetrics.readLive();
-    if (stopping === null) for (const input of takeSample()) member.driver.feed(input);
+    for (const input of takeSample()) member.driver.feed(input);
   };
   const member: LocalMember = new LocalMember(resources, {
     descriptor: descriptor.current,
@@ -91,10 +95,13 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     onEvent: (event, now) => {
       reportFaults(event, now);
       reportUnansweredUdp(event);
-      joining.review();
+      joining.onEvent(event);
       traces.onEvent(event);
       eventListeners.onEvent(event);
-      if (event.type === 'turn-granted') sender.onTurn();
+      if (event.type === 'turn-granted') {
+        sender.onTurn();
+        delivery.onSent();
+      }
       if (event.type === 'budget-exceeded') reportOverBudget(members.originOf(event.origin));
       if (event.type === 'own-identity-conflict' && !event.repeated) {
         ownTopics.repeatAll();
@@ -104,8 +111,8 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   });
   const { members } = member;
   const subscriptions = new Subscriptions({ members, scheduler, onError });
-  const eventListeners = new EventListeners((id) => members.originOf(id), onError);
-  const joining = new Joining(member, scheduler);
+  const eventListeners = new EventListeners(rememberEventOrigins(members), { scheduler, onError });
+  const joining = new Joining(member, scheduler, mayBeAlone);
   if (isReplica) member.driver.retireWithFarewell();
   const traces = new TraceParticipant({
     self: identity.nodeId,
@@ -119,8 +126,17 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     },
   });
   const ownTopics = new OwnTopics();
-  const ownEvents = new OwnEvents();
-  const sender = new Sender((input) => member.driver.feed(input), [ownTopics, ownEvents]);
+  const ownEvents = new OwnEvents(scheduler);
+  const feed = (input: Input): void => member.driver.feed(input);
+  const sender = new Sender(feed, [ownTopics, ownEvents]);
+  const delivery = new DeliveryWatch({
+    engine: member.engine,
+    feed,
+    joining,
+    hasUnsentValues: () => ownTopics.hasNews,
+    scheduler,
+    onError,
+  });
   const snapshots: SnapshotPublisher = new SnapshotPublisher({
     self: identity.nodeId,
     source: ownMetrics,
@@ -142,12 +158,12 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     subscriptions.clear();
-    eventListeners.clear();
     joining.stop();
     try {
-      await snapshots.finish();
-      await sender.finish(scheduler);
+      const sent = snapshots.finish().then(() => sender.finish(scheduler));
+      const [loss] = await Promise.all([delivery.finish(sent), eventListeners.finish(handoverMs)]);
       await member.stop();
+      if (loss !== null) throw loss;
     } finally {
       scheduler.cancelAll();
       await saveLists();
@@ -163,6 +179,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     publish: async (topic, value) => {
       requireRunning();
       ownTopics.set(topic, value);
+      delivery.onPublished(topic);
       sender.request();
       // Without this turn of the event loop, a program that publishes in a loop would starve the network.
       await setImmediate();

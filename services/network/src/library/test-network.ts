@@ -94,7 +94,7 @@ async function startMember(network: TestNetwork, earlier: readonly Network[]): P
       log: logTo(onError),
       onFatalError: onError,
     },
-    { version, operatorKeys: [], isReplica: false, onError },
+    { version, operatorKeys: [], isReplica: false, mayBeAlone: true, onError },
   );
   return member;
 }
