@@ -115,7 +115,7 @@ async function connect(
   });
   const { policy, noteLapse } = await start.policy();
   evaluator.consult({ policy, removalOf: node.removalOf });
-  const { storedSeries } = await start.series();
+  const { storedSeries } = await start.series({ customMetrics: () => policy()?.history });
   const { rule } = await start.conditions({ policy, storedSeries, explanations, nodesWithout });
   evaluator.consult({ rule });
 
@@ -153,7 +153,6 @@ async function connect(
   await start.graph({ policy, findings, graph });
   await start.history({ lastHeardMs });
   await start.jobs();
-  await start.longHistory({ customMetrics: () => policy()?.history });
   await start.machines({ retire });
   await start.ephemeral();
   await start.membership({ policy, lastFindings, problems, links, retire, removalOf: node.removalOf });

@@ -1,7 +1,6 @@
 /** The features that keep the past of a machine. A node with telemetry only does not load this file. */
 import type { FeatureList } from './feature/feature-list.ts';
 import type { Needs } from './feature/needs.ts';
-import { longHistoryFeature } from './past/signed/long/node.ts';
 import { historyFeature } from './past/signed/node.ts';
 import { handoverFeature } from './replicated/handover.ts';
 import { seriesFeature } from './past/node.ts';
@@ -12,7 +11,6 @@ export const allFeatures = {
   handover: handoverFeature,
   series: seriesFeature,
   history: historyFeature,
-  longHistory: longHistoryFeature,
   ...basicFeatures,
 } satisfies TelemetryTable<Needs<'handOver'>>;
 

@@ -19,7 +19,7 @@ import {
   type TrueSeries,
 } from './story.ts';
 
-const usedFeatures = new Set(['handover', 'policy', 'appMetrics', 'conditions', 'history', 'longHistory', 'series']);
+const usedFeatures = new Set(['handover', 'policy', 'appMetrics', 'conditions', 'history', 'series']);
 const features = Object.entries<ListedFeature>(nodeFeatures.features).map(
   ([name, feature]): [string, ListedFeature] => [
     name,

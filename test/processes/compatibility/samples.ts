@@ -61,7 +61,8 @@ import { containerRunsFile } from '../../../services/monitor/src/host/docker/sto
 import { openHistory } from '../../../services/telemetry/src/past/signed/history.ts';
 import { type HistoryFiles, HistoryStore } from '../../../services/telemetry/src/past/signed/history-store.ts';
 import { formatIncidents, parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.ts';
-import { LongHistory } from '../../../services/telemetry/src/past/signed/long/long-history.ts';
+import { parseLongHistory } from '../../../services/telemetry/src/past/signed/long/long-file.ts';
+import { VirtualMachine } from '../../../services/telemetry/src/past/signed/long/long-history.fixture.ts';
 import { packPolicy, unpackPolicy } from '../../../services/monitor/src/core/policy/packing.ts';
 import { policyEntryKey, policyKind } from '../../../services/monitor/src/core/policy/record.ts';
 import type { ReplicatedKind } from '../../../services/telemetry/src/replicated/entries.ts';
@@ -189,25 +190,18 @@ const recentHistory: Sample = {
   expected: expect.stringContaining('The CPU is busy'),
 };
 
-function openLongHistory(file: StoredFile, elapsedMs: () => number): Promise<LongHistory> {
-  const clock = { now: () => ({ monotonicMs: elapsedMs(), wallMs: timeMs + elapsedMs() }) };
-  return LongHistory.open({ file, clock, publish: () => undefined, phase: 0, nodeCount: () => 1 });
-}
-
 /** The CPU is half busy for a day. */
 const longHistory: Sample = {
   write: async (file) => {
-    let elapsedMs = 0;
-    const history = await openLongHistory(file, () => elapsedMs);
-    for (; elapsedMs <= 86_400_000; elapsedMs += 60_000)
-      history.record([{ metric: cpuMetric, value: 0.5, seconds: elapsedMs === 0 ? 1 : 60 }], []);
-    await history.save();
+    const machine = new VirtualMachine(timeMs);
+    await machine.start();
+    await machine.run(86_400_000, 3_600_000, () => [{ metric: cpuMetric, value: 0.5 }]);
+    await machine.stop();
+    await file.write(machine.file.text ?? '');
   },
   read: async (file) => {
-    const history = await openLongHistory(file, () => 86_400_000);
-    return (['month', 'year'] as const).map((span) =>
-      history.recap(span).series.map(({ metric, means }) => [metric, means.find((mean) => mean !== null)]),
-    );
+    const saved = await file.read(parseLongHistory);
+    return [saved?.month, saved?.year].map((recap) => recap?.series.map(({ metric, means }) => [metric, means[0]]));
   },
   expected: Array(2).fill([['system.cpu.utilization', expect.closeTo(0.5, 1)]]),
 };

@@ -20,3 +20,16 @@ export interface BlockStorage {
   create(name: string, bytes: number): Promise<BlockFile>;
   freeBytes(): Promise<number>;
 }
+
+/** Files that last only as long as the process. The kernel gives memory only to the pages that are written. */
+export const blocksInMemory: BlockStorage = {
+  open: async () => null,
+  create: async (_name, size) => {
+    const content = new Uint8Array(size);
+    return {
+      read: async (position, target) => target.set(content.subarray(position, position + target.length)),
+      write: async (writes) => writes.forEach(({ position, bytes }) => content.set(bytes, position)),
+    };
+  },
+  freeBytes: async () => Number.POSITIVE_INFINITY,
+};

@@ -6,24 +6,30 @@
  * data. The node whose API is read asks the machines over the gossip (asker.ts). Each machine answers with its largest lines
  * and the rest (own-answers.ts). The asker adds the answers up, names the machines that are missing, and fills them in from
  * the replicated history (handlers.ts). It marks each step that lacks a machine or a series (incomplete.ts). Nothing is sent while nobody asks.
+ * The signed month and year are an excerpt of the store (signed/long/).
  *
  *     starling history --metric starling.service.memory.usage --by service --since 24h
  */
-import { ageSuffix, formatCount, isTimestamp, unixSecondsOf } from '@starling/contract';
-import { metricId, type Result } from '@starling/gossip';
+import { formatCount } from '@starling/contract';
+import type { NodeId, Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../records/blind-spots.ts';
 import type { FeatureContext, Provider } from '../feature/feature.ts';
+import type { ListOffers } from '../feature/feature-list.ts';
 import type { Needs } from '../feature/needs.ts';
 import { decodePageQuestion } from '../replicated/handover-payloads.ts';
-import type { RecordedValue, StoredSeries } from './series.ts';
+import type { StoredSeries } from './series.ts';
 import { consumerSettings } from '../machine/settings.ts';
 import { Asker } from './query/asker.ts';
 import { seriesHandlers } from './query/handlers.ts';
 import { OwnAnswers } from './query/own-answers.ts';
 import { RemovedMachines, removedMachinesFile } from './query/removed-machines.ts';
+import { longKinds, longSpans } from './format/long-recap.ts';
+import { longHistoryFile } from './signed/long/long-file.ts';
+import { LongHistory } from './signed/long/long-history.ts';
 import { Losses, lossesFile } from './store/losses.ts';
-import { maxSeries, SeriesStore } from './store/series-store.ts';
+import { withTimeAsAge } from './store/series-recorder.ts';
+import { maxSeries, seriesFiles, SeriesStore } from './store/series-store.ts';
 
 function readSeriesLimit(text: string): Result<number> {
   return /^\d{1,4}$/.test(text) && Number(text) <= maxSeries
@@ -37,17 +43,27 @@ const settings = {
     'SERIES_LIMIT',
     '2000',
     readSeriesLimit,
-    'How many series of its machine, services and sites the node keeps for a year, rounded up to a multiple of 200. Each 200 take 5.4 MB of the data directory. Every member can ask for them. `0` keeps none.',
+    'How many series of its machine, services and sites the node keeps for a year, rounded up to a multiple of 200. Each 200 take 5.4 MB of the data directory. Every member can ask for them. `0` keeps only the signed series, and answers no question.',
   ),
 } as const;
 
+interface PastNeeds extends Needs<
+  'handOver' | 'questions' | 'nodesWithout' | 'history' | 'storage' | 'blockStorage' | 'beginLongLoop'
+> {
+  /** Returns the users' metrics that get a signed month and year, if anybody has chosen some. */
+  readonly customMetrics?: () => readonly string[] | undefined;
+}
+
 export const seriesFeature: Provider<
   typeof settings,
-  Needs<'handOver' | 'questions' | 'nodesWithout' | 'history' | 'blockStorage' | 'beginLongLoop'>,
-  StoredSeries
+  PastNeeds,
+  StoredSeries & Required<Pick<ListOffers, 'ownLongHistory'>>
 > = {
   settings,
-  fallbacks: { storedSeries: () => [] },
+  fallbacks: {
+    storedSeries: () => [],
+    ownLongHistory: (span) => ({ endMs: 0, stepMs: longSpans[span].stepMs, series: [] }),
+  },
   start: async (context) => {
     const { clock, questions, guard } = context;
     const { seriesLimit, consumers } = context.settings;
@@ -57,6 +73,8 @@ export const seriesFeature: Provider<
     const losses = new Losses(savedLosses.loaded, () => savedLosses.checkpoint?.());
     const store = new SeriesStore(context.blockStorage, seriesLimit, losses);
     savedLosses.track(() => store.losses.saved);
+    guard(() => reportDamage(context, store));
+    const longHistory = await openLongHistory(context, store);
     context.handOver(removedMachinesFile, {
       current: () => removed.list,
       adopt: (copies) => {
@@ -68,6 +86,7 @@ export const seriesFeature: Provider<
     return {
       handlers: seriesHandlers({ ...context, self, asker, removedMachines: () => removed.list }),
       offers: {
+        ownLongHistory: (span) => longHistory.recap(span),
         storedSeries: (metric) =>
           [...store.series].flatMap(({ entry: { name, attributes, unit } }) =>
             name === metric ? { name, attributes, unit, type: 'gauge' as const } : [],
@@ -77,7 +96,9 @@ export const seriesFeature: Provider<
         const { wallMs, monotonicMs } = clock.now();
         const stored = values.map((value) => withTimeAsAge(value, wallMs));
         // All machines use the time of most nodes, so that a machine with a wrong clock fits into a chart.
-        store.record(stored, isComplete, { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs }, gaps);
+        const now = { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs };
+        longHistory.update(stored, isComplete, now);
+        store.record(stored, isComplete, now, gaps);
         if (isComplete) noteObstacles(context, store);
       },
       onEvent: (event, now) => {
@@ -88,17 +109,36 @@ export const seriesFeature: Provider<
         if (decodePageQuestion(payload) !== null) return;
         guard(async () => questions.answer(question, await ownAnswers.answer(question.asker, payload)));
       },
-      stop: () => store.close(),
+      stop: async () => void (await Promise.all([store.close(), longHistory.save()])),
     };
   },
 };
 
-/** The store keeps four digits, which cannot tell two Unix times apart. So it gets their age as the metric `NAME:age`. */
-function withTimeAsAge(recorded: RecordedValue, wallMs: number): RecordedValue {
-  if (recorded.value < 1e9 || !isTimestamp(recorded.value, recorded.unit, recorded.metric.name)) return recorded;
-  const metric = { ...recorded.metric, name: recorded.metric.name + ageSuffix, unit: 's' };
-  const value = wallMs / 1_000 - unixSecondsOf(recorded.value);
-  return { ...recorded, id: metricId(metric), metric, unit: metric.unit, value };
+type PastContext = FeatureContext & PastNeeds;
+
+async function openLongHistory(context: PastContext, store: SeriesStore): Promise<LongHistory> {
+  const { self, network } = context;
+  let predecessor: NodeId | undefined;
+  return LongHistory.open({
+    store,
+    file: context.storage(longHistoryFile),
+    publish: context.publish,
+    guard: context.guard,
+    phase: Number.parseInt(self.id.slice(6, 10), 16) / 0x1_0000,
+    nodeCount: () => network.nodeCount(),
+    customMetrics: () => context.customMetrics?.() ?? [],
+    recapOfPredecessor: (span) => {
+      predecessor ??= network.predecessor()?.nodeId;
+      return predecessor === undefined ? undefined : network.record(longKinds[span], predecessor);
+    },
+  });
+}
+
+/** A damaged file stays in use, because each of its entries and rows has its own checksum. */
+async function reportDamage({ clock, log }: FeatureContext, store: SeriesStore): Promise<void> {
+  await store.opened;
+  const text = `The saved ${seriesFiles.content} cannot be read whole. Charts lack the damaged values. Check the disk.`;
+  for (const name of store.damagedFiles(clock.now().wallMs)) log.warn({ reason: `${name} is damaged` }, text);
 }
 
 function noteObstacles(context: FeatureContext, { obstacles: { refusal, error }, capacity }: SeriesStore): void {

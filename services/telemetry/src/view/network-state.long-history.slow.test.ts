@@ -3,6 +3,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { createView, other } from '../../../../test/support/network-view.ts';
 import { dayMs, hourMs, received, VirtualMachine } from '../past/signed/long/long-history.fixture.ts';
 import { longKinds } from '../past/format/long-recap.ts';
+import { SeriesRecorder } from '../past/store/series-recorder.ts';
+import { SeriesStore } from '../past/store/series-store.ts';
 import { readRange } from '../../../node/src/api/time-query.ts';
 
 const metric = metricId(received);
@@ -32,24 +34,21 @@ const historySince = async (from: string) => {
 describe('a node that joins after a host with 400 days of history has died', () => {
   beforeAll(async () => {
     const host = new VirtualMachine(startMs);
-    let history = await host.start();
     let total = 0;
     const read = () => [{ metric: received, value: (total += 7_200 * rateAt(host.wallMs)) }];
-    for (let restarts = 0; host.wallMs < deathMs; restarts++) {
-      const endMs = Math.min(
-        host.wallMs + 9 * dayMs + 6 * hourMs,
-        host.wallMs < outage.fromMs ? outage.fromMs : deathMs,
-      );
-      host.run(endMs - host.wallMs, 2 * hourMs, read);
-      if (endMs === deathMs) break;
-      // Every second restart simulates a power cut, so the history is not saved before it.
-      if (restarts % 2 === 0) await history.save();
-      if (endMs === outage.fromMs) host.wallMs = outage.toMs;
-      history = await host.start();
-      total = 0;
-      host.run(1, 1, () => [{ metric: received, value: 0 }]);
-      host.wallMs -= 1;
+    // Only the store records, so the node first reads its excerpt in the last run.
+    const recorder = new SeriesRecorder();
+    const store = new SeriesStore(host.disk);
+    await store.opened;
+    for (; host.wallMs < deathMs; host.wallMs += 2 * hourMs) {
+      const values = recorder.measure(read(), host.wallMs);
+      if (host.wallMs < outage.fromMs || host.wallMs >= outage.toMs)
+        store.record(values, true, { wallMs: host.wallMs + 60_000, monotonicMs: host.wallMs });
+      await store.settled();
     }
+    await store.close();
+    await host.start();
+    await host.run(120_000, 60_000, () => []);
     now.wallMs = deathMs + 2 * dayMs;
     const descriptor = { name: 'db-1', version: '1', labels: {}, metrics: [received], slowMetrics: [] };
     const records = (['month', 'year'] as const).map((span) => ({
@@ -75,7 +74,7 @@ describe('a node that joins after a host with 400 days of history has died', () 
   it('draws its month by two hours, with gaps for an outage and for the time after the death', async () => {
     const gapsMs = (await historySince('30d')).flatMap(({ atMs, mean }) => (mean === null ? atMs : []));
     expect(gapsMs.filter((atMs) => atMs < deathMs - 6 * hourMs)).toEqual(
-      [2, 4, 6, 8].map((hours) => outage.fromMs + hours * hourMs),
+      [0, 2, 4, 6].map((hours) => outage.fromMs + hours * hourMs),
     );
     expect(gapsMs.filter((atMs) => atMs >= deathMs)).toHaveLength(24);
   });

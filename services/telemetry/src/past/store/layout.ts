@@ -78,6 +78,11 @@ export function isIntact(block: Uint8Array): boolean {
   return viewOf(block).getUint32(0) === crc32(block.subarray(4));
 }
 
+/** Returns true if the entry or the row at this offset has a checksum or a sequence. */
+export function isWritten(bytes: Uint8Array, offset: number): boolean {
+  return viewOf(bytes).getBigUint64(offset) !== 0n;
+}
+
 /** Returns the name under which a source is stored. */
 export function storedSourceOf(source: string): string {
   return truncateText(source, maxSourceBytes);

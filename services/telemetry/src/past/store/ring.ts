@@ -4,7 +4,15 @@
  */
 import type { BlockFile, BlockWrite } from '../../feature/block-storage.ts';
 import { decodeCoverageBlock, encodeCoverageBlock } from './coverage-block.ts';
-import { coverageBlockBytes, decodeRowHeader, positionOfCoverages, positionOfTier, rowBytes, tiers } from './layout.ts';
+import {
+  coverageBlockBytes,
+  decodeRowHeader,
+  isWritten,
+  positionOfCoverages,
+  positionOfTier,
+  rowBytes,
+  tiers,
+} from './layout.ts';
 import type { Row } from './open-interval.ts';
 
 export type RowVisitor = (row: Row) => void;
@@ -17,6 +25,7 @@ export class Ring {
   readonly stepMs: number;
   /** The highest sequence of all rows. */
   sequence = 0;
+  hasDamagedRow = false;
   readonly #file: BlockFile;
   readonly #position: number;
   readonly #coveragesPosition: number;
@@ -106,6 +115,7 @@ export class Ring {
       for (let offset = 0; offset < count; offset++) {
         const row = unsaved.get(first + offset) ?? rowAt(buffer, blocks, offset);
         if (row !== null) visit(row, first + offset);
+        else this.hasDamagedRow ||= isWritten(buffer, offset * rowBytes);
       }
     }
   }

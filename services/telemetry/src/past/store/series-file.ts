@@ -13,6 +13,7 @@ import {
   entryBytes,
   hasValue,
   isUnknown,
+  isWritten,
   maximumCodeAt,
   meanCodeAt,
   type SeriesDefinition,
@@ -40,6 +41,8 @@ interface Tier {
 
 export class SeriesFile {
   readonly slots = new Array<SlotSeries | undefined>(slotsPerFile).fill(undefined);
+  /** What `load` has found. A file that this run has created is `intact`. */
+  content: 'intact' | 'damaged' | 'empty' = 'intact';
   readonly #file: BlockFile;
   readonly #tiers: readonly [Tier, Tier, Tier];
   readonly #unsavedEntries = new Map<number, Uint8Array>();
@@ -64,6 +67,9 @@ export class SeriesFile {
     });
     for (const series of all) this.slots[series.slot] = series;
     for (const level of [2, 1, 0] as const) await this.#loadTier(level, all);
+    const writtenEntries = this.slots.filter((_, slot) => isWritten(entries, slot * entryBytes)).length;
+    if (writtenEntries === 0) this.content = 'empty';
+    if (writtenEntries > all.length || this.#tiers.some(({ ring }) => ring.hasDamagedRow)) this.content = 'damaged';
     const sequences = [...this.#tiers.map(({ ring }) => ring.sequence), ...all.map((series) => series.firstSequence)];
     this.#sequence = Math.max(...sequences) + 1;
     for (const { slot, lastSequence } of all) if (lastSequence === 0) this.slots[slot] = undefined;

@@ -2,6 +2,7 @@
  * The one recorder of a node. It turns the readings of the machine and the series of the features into rates and weights,
  * from which the node's own store (store/) and the replicated history (signed/) take their selections.
  */
+import { ageSuffix, isTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from '../../measuring/application-source.ts';
 import { Increase } from '../../measuring/increase.ts';
@@ -149,4 +150,12 @@ function trackedOf(id: string, input: RecorderInput): Tracked {
     absentAtMs: null,
     hasOpenInterruption: false,
   };
+}
+
+/** The store keeps four digits, which cannot tell two Unix times apart. So it gets their age as the metric `NAME:age`. */
+export function withTimeAsAge(recorded: RecordedValue, wallMs: number): RecordedValue {
+  if (recorded.value < 1e9 || !isTimestamp(recorded.value, recorded.unit, recorded.metric.name)) return recorded;
+  const metric = { ...recorded.metric, name: recorded.metric.name + ageSuffix, unit: 's' };
+  const value = wallMs / 1_000 - unixSecondsOf(recorded.value);
+  return { ...recorded, id: metricId(metric), metric, unit: metric.unit, value };
 }

@@ -109,6 +109,23 @@ it('damage costs only the damaged minute and the damaged series', async () => {
   expect(await machine.values(1, 5)).toEqual({ db: [2, null, 2, 2, null], new: [null, null, null, null, 3] });
 });
 
+it.each([
+  ['intact', () => undefined, []],
+  ['filled with zeros', (blocks: Map<number, Uint8Array>) => blocks.clear(), ['series-0']],
+  ['damaged in an entry', (blocks: Map<number, Uint8Array>) => blocks.get(0)?.fill(9, 24, 26), ['series-0']],
+  [
+    'damaged in a row',
+    (blocks: Map<number, Uint8Array>) => blocks.get(positionOfTier(0))?.fill(9, 24, 26),
+    ['series-0'],
+  ],
+])('a start names a file that is %s only if it has lost values', async (_, damage, names) => {
+  const machine = await new VirtualStore().start();
+  await machine.run(15, () => [usage('db', 2)]);
+  await machine.store.close();
+  damage(machine.disk.files.get('series-0') ?? new Map());
+  expect((await machine.start()).store.damagedFiles(machine.wallMs)).toEqual(names);
+});
+
 it('values wait in memory while the disk is full, and are saved afterwards', async () => {
   const machine = await new VirtualStore().start();
   machine.disk.writeError = () => 'ENOSPC';

@@ -50,7 +50,10 @@ export class SeriesStore {
   /** Resolves when the existing files have been read. Never rejects. */
   readonly opened: Promise<void>;
   readonly losses: Losses;
+  /** Returns true for the id of a signed series. Such a series always gets a slot and keeps it, even with the limit 0. */
+  isReserved: (id: string) => boolean = () => false;
   readonly #storage: BlockStorage;
+  readonly #hasOnlyReserved: boolean;
   readonly #maxFiles: number;
   readonly #files = new Map<number, SeriesFile>();
   readonly #all = new Set<StoredSeries>();
@@ -81,12 +84,28 @@ export class SeriesStore {
   constructor(storage: BlockStorage, limit: number = maxSeries, losses: Losses = new Losses()) {
     this.losses = losses;
     this.#storage = storage;
-    this.#maxFiles = Math.ceil(limit / slotsPerFile);
+    this.#hasOnlyReserved = limit === 0;
+    this.#maxFiles = Math.max(1, Math.ceil(limit / slotsPerFile));
     this.opened = this.#work = this.#openFiles();
   }
 
+  /** The number of series for which members can ask. */
   get capacity(): number {
-    return this.#files.size * slotsPerFile;
+    return this.#hasOnlyReserved ? 0 : this.#files.size * slotsPerFile;
+  }
+
+  /** True if the disk has no room for a first file, or if that file cannot be read. */
+  get hasNoFile(): boolean {
+    return this.#files.size === 0 && !this.#isAddingFile;
+  }
+
+  /** Returns the names of the opened files that have lost values. Call it after `opened`. */
+  damagedFiles(wallMs: number): string[] {
+    // A file gets its first entries after a minute, so a crash can leave an empty file of a young store.
+    const mustHaveEntries = wallMs - (this.losses.beganAtMs ?? wallMs) > retryMs;
+    return [...this.#files].flatMap(([index, { content }]) =>
+      content === 'damaged' || (content === 'empty' && mustHaveEntries) ? `series-${index}` : [],
+    );
   }
 
   get obstacles(): StoreObstacles {
@@ -214,10 +233,12 @@ export class SeriesStore {
   }
 
   #find(recorded: RecordedValue, mayAdmit: boolean, nowMs: number): StoredSeries | undefined {
+    if (recorded.isPrivate) return undefined;
+    if (this.#hasOnlyReserved && !this.isReserved(recorded.id))
+      return mayAdmit ? this.#refuse(recorded, 'limit') : undefined;
     const cached = this.#byValue.get(recorded);
     if (cached === null) return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     if (cached !== undefined && this.#all.has(cached)) return cached;
-    if (recorded.isPrivate) return undefined;
     const series = this.#continueStored(recorded) ?? (mayAdmit ? this.#admit(recorded, nowMs) : undefined);
     if (series !== undefined) this.#byValue.set(recorded, series);
     return series;
@@ -251,7 +272,8 @@ export class SeriesStore {
   #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
     if (this.#isAddingFile) return void this.#waiting.push(recorded);
     const refusal = this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
-    if ((this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
+    const isReserved = this.isReserved(recorded.id);
+    if (!isReserved && (this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
     const { name, attributes } = recorded.metric;
     const source = storedSourceOf(recorded.source);
     const definition: SeriesDefinition = { name, attributes, unit: recorded.unit, source };
@@ -266,7 +288,7 @@ export class SeriesStore {
       this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
       return void this.#waiting.push(recorded);
     }
-    const replaced = this.#takeSlot(source);
+    const replaced = this.#takeSlot(source, isReserved);
     if (replaced !== undefined)
       return this.#register(replaced.file, replaced.file.assign(replaced.entry.slot, definition));
     for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
@@ -296,18 +318,23 @@ export class SeriesStore {
   }
 
   /** Removes the series whose slot the source may take. */
-  #takeSlot(source: string): StoredSeries | undefined {
-    const occupants = [...this.#all].map((series) => {
-      const { entry, file } = series;
-      const idleMinutes = file.idleMinutesOf(entry);
-      return {
-        series,
-        source: entry.source,
-        idleMinutes,
-        ageMinutes: idleMinutes + entry.lastSequence - entry.firstSequence,
-      };
-    });
-    const series = chooseReplaced(occupants, source)?.series;
+  #takeSlot(source: string, isReserved: boolean): StoredSeries | undefined {
+    const occupants = [...this.#all]
+      .filter(({ id }) => !this.isReserved(id))
+      .map((series) => {
+        const { entry, file } = series;
+        const idleMinutes = file.idleMinutesOf(entry);
+        return {
+          series,
+          source: entry.source,
+          idleMinutes,
+          ageMinutes: idleMinutes + entry.lastSequence - entry.firstSequence,
+        };
+      });
+    // A reserved series counts as a source without any slot yet, so the largest source gives way.
+    const series = (
+      isReserved ? (chooseReplaced(occupants, '') ?? occupants.at(-1)) : chooseReplaced(occupants, source)
+    )?.series;
     if (series === undefined) return undefined;
     this.#all.delete(series);
     const endedAtMs = this.#wallMs - series.file.idleMinutesOf(series.entry) * minuteMs;

@@ -1,11 +1,13 @@
-/** Runs a machine's month and year of history in virtual time, with its file in memory. */
+/** Runs a machine's store with its signed month and year in virtual time, and with its files in memory. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../../../feature/feature.ts';
-import { SeriesRecorder } from '../../store/series-recorder.ts';
+import { MemoryBlocks } from '../../../feature/block-storage.fixture.ts';
+import { publishingTo } from '../../../records/record-publisher.fixture.ts';
+import { longKinds, type LongRecap, type LongSpan } from '../../format/long-recap.ts';
+import type { SeriesReading } from '../../series.ts';
+import { SeriesRecorder, withTimeAsAge } from '../../store/series-recorder.ts';
+import { SeriesStore } from '../../store/series-store.ts';
 import { MemoryFile } from '../history.fixture.ts';
 import { LongHistory } from './long-history.ts';
-import { longKinds, type LongRecap, type LongSpan } from '../../format/long-recap.ts';
-import { publishingTo } from '../../../records/record-publisher.fixture.ts';
 
 export const hourMs = 3_600_000;
 export const dayMs = 24 * hourMs;
@@ -18,46 +20,61 @@ export const received: MetricDefinition = {
   exponent: 0,
 };
 
+export type VirtualReading = Pick<SeriesReading, 'metric' | 'value'> & { readonly source?: string };
+
 export class VirtualMachine {
   wallMs: number;
   monotonicMs = 0;
   nodeCount = 10;
   custom: readonly string[] = [];
+  predecessor: Partial<Record<LongSpan, LongRecap>> = {};
   readonly file = new MemoryFile();
+  readonly disk = new MemoryBlocks();
   /** The records that the node has published, by the name of their kind. */
   readonly records = new Map<string, Uint8Array>();
-  publishedBytes = 0;
-  #history: LongHistory | null = null;
+  store!: SeriesStore;
+  #history: LongHistory | undefined;
   #recorder = new SeriesRecorder();
+  #work: unknown;
 
   constructor(wallMs: number) {
     this.wallMs = wallMs;
   }
 
-  /** Starts or restarts the history on the same file. The previous run saves first. */
-  async start(): Promise<LongHistory> {
-    await this.#history?.save();
+  async stop(): Promise<void> {
+    if (this.#history !== undefined) await Promise.all([this.#history.save(), this.store.close()]);
+  }
+
+  /** Starts or restarts the node on the same files. The previous run saves first. */
+  async start(limit?: number): Promise<LongHistory> {
+    await this.stop();
     this.records.clear();
     this.#recorder = new SeriesRecorder();
+    this.store = new SeriesStore(this.disk, limit);
+    await this.store.opened;
     this.#history = await LongHistory.open({
+      store: this.store,
       file: this.file,
       phase: 0.3,
-      clock: { now: () => ({ monotonicMs: this.monotonicMs, wallMs: this.wallMs }) },
       nodeCount: () => this.nodeCount,
-      publish: publishingTo((kind, _value, { payload }) => {
-        this.records.set(kind.name, payload);
-        this.publishedBytes += payload.length;
-      }),
+      customMetrics: () => this.custom,
+      recapOfPredecessor: (span) => this.predecessor[span],
+      guard: (work) => void (this.#work = work()),
+      publish: publishingTo((kind, _value, { payload }) => this.records.set(kind.name, payload)),
     });
     return this.#history;
   }
 
-  /** Advances virtual time by `durationMs`, and records a measurement every `stepMs`. */
-  run(durationMs: number, stepMs: number, read: () => readonly Reading[]): void {
+  /** Advances virtual time by `durationMs`, and measures at the end of every step. The clock is two minutes ahead, so that a step of the month has ended. */
+  async run(durationMs: number, stepMs: number, read: () => readonly VirtualReading[]): Promise<void> {
     for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
       this.wallMs += stepMs;
       this.monotonicMs += stepMs;
-      this.#history?.record(this.#recorder.measure(read(), this.monotonicMs), this.custom);
+      const now = { wallMs: this.wallMs + 120_000, monotonicMs: this.monotonicMs };
+      const values = this.#recorder.measure(read(), now.monotonicMs).map((value) => withTimeAsAge(value, now.wallMs));
+      this.#history?.update(values, true, now);
+      this.store.record(values, true, now);
+      await Promise.all([this.store.settled(), this.#work]);
     }
   }
 

@@ -1,8 +1,11 @@
 /**
- * Chooses which series get a month and a year of history. Fixed metrics, file systems, custom metrics and checks have
- * separate quotas, so that no category can crowd out another.
+ * Chooses which series get a signed month and year. Fixed metrics, file systems, custom metrics and checks have separate
+ * quotas, so that no category can crowd out another.
  */
-import { mainMetrics } from '@starling/contract';
+import { ageSuffix, groupBy, mainMetrics } from '@starling/contract';
+import { encodeUtf8 } from '@starling/gossip/format';
+import { maxMetricBytes } from '../../format/recap.ts';
+import { sitesSource } from '../../series.ts';
 
 const fixedMetrics: ReadonlySet<string> = new Set([
   ...mainMetrics,
@@ -13,12 +16,9 @@ const fixedMetrics: ReadonlySet<string> = new Set([
   'system.disk.io{disk.io.direction="write"}',
 ]);
 
-/**
- * The maximum number of series in each category of the long-term history. If space is short, series are dropped from
- * the last category first.
- */
-export const groupQuotas = { fixed: fixedMetrics.size, filesystem: 8, custom: 16, check: 24 } as const;
-export type SeriesGroup = keyof typeof groupQuotas;
+/** The maximum number of series in each category. If a record lacks room, the last category loses its series first. */
+const groupQuotas = { fixed: fixedMetrics.size, filesystem: 8, custom: 16, check: 24 } as const;
+type SeriesGroup = keyof typeof groupQuotas;
 
 const groupsOfNames: ReadonlyMap<string, SeriesGroup> = new Map([
   ['system.filesystem.utilization', 'filesystem'],
@@ -26,23 +26,36 @@ const groupsOfNames: ReadonlyMap<string, SeriesGroup> = new Map([
   ['starling.check.duration', 'check'],
 ]);
 
-export function nameOfMetric(id: string): string {
-  return id.replace(/\{.*/s, '');
+function nameOfMetric(id: string): string {
+  const end = id.indexOf('{');
+  return end === -1 ? id : id.slice(0, end);
 }
 
-/** Returns the names of the metrics that may get a month and a year of history. `custom` lists the user's additions. */
-export function recordedNames(custom: readonly string[]): ReadonlySet<string> {
-  return new Set([...fixedMetrics, ...groupsOfNames.keys(), ...custom].map(nameOfMetric));
+/** The store has a Unix time as the series `NAME:age`. Returns the id of a stored series without that suffix. */
+export function signedIdOf(storedId: string): string {
+  return nameOfMetric(storedId).endsWith(ageSuffix) ? storedId.replace(ageSuffix, '') : storedId;
 }
 
-/** Returns the quota category of a series in the long-term history. */
-export function groupOf(id: string): SeriesGroup {
+function groupOf(id: string): SeriesGroup {
   return fixedMetrics.has(id) ? 'fixed' : (groupsOfNames.get(nameOfMetric(id)) ?? 'custom');
 }
 
-export function isWanted(id: string, custom: readonly string[]): boolean {
+/** @param custom the names or ids of the metrics that the policy adds */
+export function isWanted(id: string, source: string, custom: readonly string[]): boolean {
+  if (source === sitesSource) return false;
   if (groupOf(id) === 'custom') return custom.includes(id) || custom.includes(nameOfMetric(id));
   // Skip /dev/shm and /run unless the user asks for them. They are nearly always empty, and would take space from other
   // series.
   return !/mountpoint="\/(?:dev\/shm|run)"/.test(id) || custom.includes(id);
+}
+
+/** Returns the first ids of each category, up to its quota. */
+export function withinQuotas(ids: readonly string[]): string[] {
+  const groups = groupBy(
+    [...new Set(ids)].filter((id) => encodeUtf8(id).length <= maxMetricBytes),
+    groupOf,
+  );
+  return Object.entries(groupQuotas).flatMap(
+    ([group, quota]) => groups.get(group as SeriesGroup)?.slice(0, quota) ?? [],
+  );
 }
