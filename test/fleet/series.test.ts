@@ -1,5 +1,6 @@
 /** Any node charts the services of all machines, and says which machines are missing. */
 import { expect, it } from 'vitest';
+import { longSpans } from '../../services/telemetry/src/past/format/long-recap.ts';
 import { runCommand } from './rig/command-line.ts';
 import { Fleet } from './rig/fleet.ts';
 import { hosts } from './rig/layouts.ts';
@@ -103,6 +104,34 @@ story(
     expect([await reasonsOf('table_rows'), await reasonsOf('commits_total')]).toEqual([['limit'], ['not-measured']]);
   },
 );
+
+story('a node warns once of a file of series that has lost its values', { machines: hosts(1) }, async ({ fleet }) => {
+  const { node } = fleet.machine('host-1');
+  await fleet.run('11m');
+  for (const isErased of [false, true, false]) {
+    node.stop();
+    await fleet.run('10s');
+    if (isErased) node.blockFiles.files.get('series-0')?.clear();
+    node.log.length = 0;
+    node.start();
+    await fleet.run('70s');
+    expect(node.log.join().includes('series-0 is damaged')).toBe(isErased);
+  }
+});
+
+it('a node with the limit 0 signs its month for its peers, and answers no question', async () => {
+  const fleet = await Fleet.start({ machines: [], settings: { STARLING_SERIES_LIMIT: '0' }, warmUp: 0 });
+  await fleet.run(longSpans.month.stepMs - 120_000 - fleet.nowMs);
+  fleet.add({ name: 'host-1' });
+  const host = fleet.add({ name: 'host-2' });
+  await fleet.run('4m');
+  host.node.restart();
+  await fleet.run('90s');
+  const month = await fleet.api('getDecodedRecord', { params: { id: 'host-2', kind: 'month' }, from: 'host-1' });
+  expect(JSON.stringify(month.value)).toContain('system.memory.utilization');
+  const { machines } = await fleet.api('getSeries', { query: { metric: 'system.memory.utilization' }, from: 'host-1' });
+  expect(machines.unanswered.map(({ reason }) => reason)).toEqual(['no-store', 'no-store']);
+});
 
 it.each([
   ['a minute after its first start', 0],
