@@ -97,10 +97,10 @@ it('keeps each value at its time across a restart in the middle of an interval',
   });
 });
 
-it('ends its means of five minutes at round times, whenever the node has started', () => {
+it('ends its means of five minutes at round times, and has none that begins before the first start', () => {
   const recorder = new Recorder(['cpu'], null, { monotonicMs: 0, wallMs: wallMs + 120_000 });
   const recap = decodeRecap(run(recorder, [0, 480], (second) => (second < 180 ? 0 : 1), wallMs + 120_000));
-  expect(recap).toMatchObject({ lag: 0, series: [{ day: [0, 1] }] });
+  expect(recap).toMatchObject({ lag: 0, series: [{ day: [undefined, 1] }] });
 });
 
 it.each([

@@ -148,12 +148,14 @@ export class Recorder {
     this.#lag = (this.#lag + 1) % ratio;
     const { nodeId, ownSteps } = this.#predecessor ?? { nodeId: '', ownSteps: maxOwnSteps };
     this.#predecessor = ownSteps < maxOwnSteps ? { nodeId, ownSteps: ownSteps + 1 } : undefined;
+    // A mean of the first minutes of a machine would also be drawn for the minutes before the machine's first start.
+    const isFirstInterval = this.#series.values().every(({ hour }) => hour.length < ratio - 1);
     for (const series of this.#series.values()) {
       const { short, long } = series;
       push(series.hour, short.weight === 0 ? undefined : short.sum / short.weight, recapSteps.hour.max);
       series.short = emptyInterval();
       if (this.#lag !== 0) continue;
-      pushDay(series, long);
+      pushDay(series, isFirstInterval ? emptyInterval() : long);
       series.long = emptyInterval();
     }
   }
