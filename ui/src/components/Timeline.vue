@@ -2,9 +2,9 @@
 /** What happened, and when: a chart with a slider, and the list of events below it. Folded, it is one line. */
 import { computed, nextTick, ref, useTemplateRef } from 'vue';
 import { useClipboard } from '@vueuse/core';
-import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.ts';
+import { formatCount, formatSince, formatTimeOfDay } from '../domain/format.ts';
 import { fittingSpan, type TimeSpan, timeSpanNames, timeSpans } from '../domain/time-axis.ts';
-import type { EntryItem, TimelineEntry } from '../domain/timeline-entries.ts';
+import { describeEnd, type EntryItem, type TimelineEntry } from '../domain/timeline-entries.ts';
 import { useNetwork } from '../stores/network.ts';
 import { usePage } from '../stores/page.ts';
 import ChoiceMenu from './ChoiceMenu.vue';
@@ -44,14 +44,6 @@ const isOpen = ref(false);
 /** The time of day, or the date if that was more than a day ago. */
 function timeText({ isRoutine, fromMs }: TimelineEntry): string {
   return isRoutine ? '' : (formatSince(fromMs, network.nowMs.value).split(' ')[0] ?? '');
-}
-
-/** Says that a problem has ended, since its text does not show that. Only a good value counts as resolved. */
-function endText({ isProblem, fromMs, untilMs, items }: TimelineEntry): string {
-  if (!isProblem || untilMs === null) return '';
-  if (items.some(({ problem }) => problem?.outcome === 'unknown')) return 'end not seen';
-  const verb = items.every(({ problem }) => problem?.outcome === 'resolved') ? 'resolved' : 'ended';
-  return `${verb} after ${formatSpan((untilMs - fromMs) / 1_000)}`;
 }
 
 const hasPage = ({ node, problem }: EntryItem): boolean => node !== null || problem !== null;
@@ -116,7 +108,7 @@ async function openFromChart(key: string) {
           <time class="muted" :datetime="new Date(entry.fromMs).toISOString()">{{ timeText(entry) }}</time>
           <SeverityIcon :severity="entry.severity" />
           <span class="text truncate"
-            >{{ entry.text }} <span class="secondary">{{ endText(entry) }}</span></span
+            >{{ entry.text }} <span class="secondary">{{ describeEnd(entry) }}</span></span
           >
         </button>
         <ol v-if="opened === entry.key" class="items">

@@ -1,9 +1,10 @@
 /**
- * What happened in the network, as an operator tells it: the events, and the problems that a plug-in has logged. Problems of
- * one kind, or events of one type, are one entry if they follow each other closely.
+ * What happened in the network, as an operator tells it: the events, and the problems that a plug-in has logged. Events of one
+ * type are one entry if they follow each other closely. Problems of one kind share an entry only if they began and ended
+ * together, so that no bar spans a time in which nothing was wrong.
  */
 import { printable, type TimelineEvent } from '@starling/contract';
-import { formatCount } from './format.ts';
+import { formatCount, formatSpan } from './format.ts';
 import { type DatedEvent, eventSeverity, type Severity, severityRank } from './timeline.ts';
 import type { AddressFields } from '../plug-in.ts';
 
@@ -59,8 +60,10 @@ interface Group {
   readonly items: [EntryItem, ...EntryItem[]];
 }
 
-/** A longer pause between two items of one kind begins a new entry. */
+/** A longer pause between two events of one type begins a new entry. */
 const pauseMs = 5 * 60_000;
+/** The nodes notice one fault of several machines within this time. */
+const togetherMs = 15_000;
 
 const plural = (count: number, one: string, several: string): string =>
   `${formatCount(count)} ${count === 1 ? one : several}`;
@@ -88,14 +91,32 @@ export function timelineEntries(
   const newest = new Map<string, Group>();
   for (const next of items.sort((a, b) => a.items[0].atMs - b.items[0].atMs)) {
     const group = newest.get(next.kind);
-    const isNear = next.items[0].atMs - (group?.items.at(-1)?.atMs ?? 0) <= pauseMs;
-    if (group !== undefined && (isNear || routineKinds.has(next.kind))) group.items.push(next.items[0]);
+    if (group !== undefined && belongsTo(group, next.items[0])) group.items.push(next.items[0]);
     else {
       newest.set(next.kind, next);
       groups.push(next);
     }
   }
   return groups.map((group) => entryOf(group, memberNoun, log)).reverse();
+}
+
+/** Says that the problems of an entry have ended, since its text does not show that. Only a good value counts as resolved. */
+export function describeEnd({ items }: TimelineEntry): string {
+  const ended = items.flatMap(({ problem }) => (problem === null || problem.untilMs === null ? [] : problem));
+  if (ended.length === 0) return '';
+  if (ended.some(({ outcome }) => outcome === 'unknown')) return 'end not seen';
+  const verb = ended.every(({ outcome }) => outcome === 'resolved') ? 'resolved' : 'ended';
+  const seconds = ended.map(({ fromMs, untilMs }) => Math.round(((untilMs ?? fromMs) - fromMs) / 1_000));
+  const spans = new Set([Math.min(...seconds), Math.max(...seconds)].map((duration) => formatSpan(duration)));
+  return `${verb} after ${[...spans].join(' to ')}`;
+}
+
+function belongsTo({ kind, items }: Group, { atMs, problem }: EntryItem): boolean {
+  const first = items[0].problem;
+  if (first === null || problem === null) return routineKinds.has(kind) || atMs - (items.at(-1)?.atMs ?? 0) <= pauseMs;
+  const hasBegunTogether = atMs - first.fromMs <= togetherMs;
+  if (first.untilMs === null || problem.untilMs === null) return hasBegunTogether;
+  return hasBegunTogether && atMs < first.untilMs && Math.abs(problem.untilMs - first.untilMs) <= togetherMs;
 }
 
 function kindOf({ type }: TimelineEvent): string {
@@ -143,12 +164,11 @@ function textOf({ kind, items }: Group, memberNoun: string, log: ProblemLog): st
   const [first, ...others] = items;
   if (others.length === 0) return first.text;
   const nodes = new Set(items.map(({ node }) => node)).size;
-  // The phrases of a cause are about nodes, not about a pair, a zone or a service.
-  if (first.problem === null || first.node === null)
+  // The phrases of a cause are about several nodes, and not about one node, a pair, a zone or a service.
+  if (first.problem === null || first.node === null || nodes === 1)
     return (
       summaries[kind]?.(items.length, nodes, memberNoun) ??
       `${first.text} (and ${formatCount(others.length)} more like it)`
     );
-  const title = log.titleOf(items.flatMap(({ problem }) => problem ?? []));
-  return printable(nodes === 1 ? `${title}, ${formatCount(items.length)} times` : title);
+  return printable(log.titleOf(items.flatMap(({ problem }) => problem ?? [])));
 }

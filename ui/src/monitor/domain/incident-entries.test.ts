@@ -3,6 +3,7 @@ import type { Finding } from '@starling/monitor/api';
 import { findingOf } from '../../../../test/support/findings.ts';
 import { entriesWithIncidents } from './incident-entries.ts';
 import { type DatedIncident, withPresentFindings } from './logged-incidents.ts';
+import { describeEnd } from '../../domain/timeline-entries.ts';
 import { viewOfSnapshot } from '../../domain/network-view.ts';
 import { idOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.ts';
 
@@ -17,33 +18,32 @@ function incident(finding: Finding, from: number, until: number | null): DatedIn
 }
 
 function summary(incidents: readonly DatedIncident[]): unknown[] {
-  return entriesWithIncidents([], incidents).map(({ text, fromMs, untilMs }) => [
-    text,
-    fromMs / minute,
-    untilMs && untilMs / minute,
-  ]);
+  return entriesWithIncidents([], incidents).map((entry) => [entry.text, entry.fromMs / minute, describeEnd(entry)]);
 }
 
-it('shows the incidents of one cause from the first start to the last end, and open incidents apart', () => {
-  const incidents = [11, 14, null].map((until, i) => incident(findingOn(i + 1, 'io-pressure'), i + 1, until));
-  expect(summary(incidents)).toEqual([
-    ['node-3: too much', 3, null],
-    ['2 machines wait for their disks', 1, 14],
+it('shows two outages of one subject as two entries, each with its own duration', () => {
+  const busy = findingOn(1, 'io-pressure');
+  expect(summary([incident(busy, 1, 3.35), incident(busy, 5.85, 7)])).toEqual([
+    ['node-1: too much', 5.85, 'resolved after 1 min 09 s'],
+    ['node-1: too much', 1, 'resolved after 2 min 21 s'],
   ]);
 });
 
-it('counts the repeated incidents of one node, and does not word a pair as a node', () => {
-  const busy = findingOn(1, 'io-pressure');
+it('keeps the incidents of two machines apart unless they began and ended together', () => {
+  const [first, second] = [findingOn(1, 'io-pressure'), findingOn(2, 'io-pressure')];
+  expect(summary([incident(first, 1, 2), incident(second, 3, 4)])).toHaveLength(2);
+  expect(summary([incident(first, 1, 2), incident(second, 1, 4)])).toHaveLength(2);
+  expect(summary([incident(first, 1, null), incident(second, 3, null)])).toHaveLength(2);
+  expect(summary([incident(first, 1, 2), incident(second, 1, null)])).toHaveLength(2);
+  expect(summary([incident(first, 1, 2.5), incident(second, 1.25, 2.5)])).toEqual([
+    ['2 machines wait for their disks', 1, 'resolved after 1 min 15 s to 1 min 30 s'],
+  ]);
+});
+
+it('does not word the incidents of pairs as incidents of nodes', () => {
   const cutOf = (name: string): Finding => ({ ...findingOn(0, 'network-cut'), node: '', name, text: 'cut' });
-  const incidents = [
-    incident(busy, 1, 2),
-    incident(busy, 3, 4),
-    incident(cutOf('a'), 5, 9),
-    incident(cutOf('b'), 6, 7),
-  ];
-  expect(summary(incidents)).toEqual([
-    ['a: cut (and 1 more like it)', 5, 9],
-    ['node-1 waits for its disks, 2 times', 1, 4],
+  expect(summary([incident(cutOf('a'), 5, null), incident(cutOf('b'), 5, null)])).toEqual([
+    ['a: cut (and 1 more like it)', 5, ''],
   ]);
 });
 
