@@ -79,3 +79,17 @@ it.each(['with', 'without'])(
     expect(await downSecondsOf(fleet)).toBeLessThan(90);
   },
 );
+
+it.each([
+  ['systemd, seen from a container', '/run/nologin', 'System is going down.'],
+  ['OpenRC', '/run/openrc/rc.stopping', ''],
+  ['SysV init', '/run/runlevel', '6'],
+])('the time after a shutdown by %s is down', async (_, path, text) => {
+  const fleet = await startLoneHost(sites['a check of its name']);
+  const host = fleet.machine('host-1');
+  host.files.remove('/run/systemd/system');
+  host.files.write(path, text);
+  host.reboot('30m');
+  await fleet.run('33m');
+  expect(await downSecondsOf(fleet)).toBeGreaterThanOrEqual(1_800);
+});

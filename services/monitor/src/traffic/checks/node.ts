@@ -47,6 +47,7 @@ import { watchFile } from '../../core/feature/watch-file.ts';
 import { availabilityFile } from './availability.ts';
 import { withBalancedEntrances, withoutUnreachedEntrances } from '../entrances/entrance-findings.ts';
 import { checkGraph } from './graph.ts';
+import { isShuttingDown } from '../../machine/shutdown.ts';
 import { keepTimelines } from './lasting-timelines.ts';
 import { OwnChecks } from './own-checks.ts';
 import { OwnEntrances } from '../entrances/own-entrances.ts';
@@ -249,7 +250,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
       stop: async () => {
         source?.stop();
         // Unless the machine shuts down, it may serve for weeks until the next boot. That time is unknown, and not down.
-        if (availability.ownSites.length > 0 && !(await context.machine.systemd.confirmsShutdown()))
+        if (availability.ownSites.length > 0 && !(await isShuttingDown(context.machine)))
           for (const name of availability.ownSites) availability.noteOwnSite(name, null);
       },
       offers: {
