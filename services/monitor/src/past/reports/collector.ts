@@ -182,7 +182,7 @@ export class EvidenceCollector {
     const view = currentViewOf(this.#context.network);
     const graph = this.#context.lastGraph();
     const known = this.#byId.get(cause.id);
-    const found = chainOf(incident, graph, view.nameOf);
+    const found = chainOf(incident, graph, (node) => machineNameOf(node, incident, view));
     // The graph loses edges while a fault lasts, and after a restart.
     const chain = known === undefined || found.length >= known.chain.length ? found : known.chain;
     const seen = this.#sources.changesOf(
@@ -235,6 +235,12 @@ function scanGapsOf(chain: readonly ChainLink[], { record, nameOf }: FinderView)
       .filter(({ what }) => what === scanBlindSpots.partial || what === scanBlindSpots.whole)
       .map(({ what, reason }) => `The ${what} on ${nameOf(node)} were not read: ${reason}.`),
   );
+}
+
+/** The view no longer knows a forgotten machine, whereas the findings about that machine keep its name. */
+function machineNameOf(node: string, { cause, victims }: IncidentEntries, { nodes, nameOf }: FinderView): string {
+  if (nodes.some(({ id }) => id === node)) return nameOf(node);
+  return [cause, ...victims].find(({ finding }) => finding.node === node)?.finding.name ?? nameOf(node);
 }
 
 function onsetOf(harm: Finding, graph: Graph): Onset | undefined {

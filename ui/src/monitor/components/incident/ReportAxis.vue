@@ -42,7 +42,7 @@ function drawRow(row: ReportRow, depth: number) {
       const share = shareOf(toMs, period.value) - left;
       const label =
         row.role === 'cause' && depth > 0 && text !== '' ? `${props.report.leads ? 'Lead' : 'Cause'}: ${text}` : text;
-      const until = end === null ? 'now' : isEndSeen ? clockOf(toMs, period.value) : 'an unseen end';
+      const until = end === null ? 'now' : `${isEndSeen ? '' : 'at least '}${clockOf(toMs, period.value)}`;
       return {
         state,
         label,
