@@ -118,6 +118,7 @@ function incidentSources(index, database) {
     shortClients: [],
     stalls: [],
     untested: [],
+    recoveries: [],
     matches: [],
   });
   const use = { server: tagOf(database.nodeId), port: databasePort, units: ['app.service'] };

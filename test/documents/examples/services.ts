@@ -235,7 +235,14 @@ function findingsOfClients(names: Names): Finding[] {
     awaitsServer: false,
   } as const;
   const ports = [{ port: 6_379, state: 'open', owner: names.service }] as const;
-  const served = published(servedPortsKind, { ports, shortClients: [], matches: [], stalls: [], untested: [] });
+  const served = published(servedPortsKind, {
+    ports,
+    shortClients: [],
+    matches: [],
+    stalls: [],
+    untested: [],
+    recoveries: [],
+  });
   const ended = { unit: `${names.service}.service`, ports: [], endedAtMs: sinceMs, wasStopped: false };
   return [
     ...findIn(

@@ -55,7 +55,14 @@ export class MadeUpHost implements MadeUpSystem {
     });
     node.addRecord(votesKind, (atMs) => ({ atMs, votes }));
     node.addRecord(portUnitsKind, () => ports.map(({ port, owner }) => ({ port: String(port), unit: owner })));
-    node.addRecord(servedPortsKind, () => ({ ports, shortClients: [], matches: [], stalls: [], untested: [] }));
+    node.addRecord(servedPortsKind, () => ({
+      ports,
+      shortClients: [],
+      matches: [],
+      stalls: [],
+      untested: [],
+      recoveries: [],
+    }));
     node.addRecord(dependenciesKind, () => ({
       uses: uses.map(([client, port]) => workingUse(tagOf(node.id), port, `container ${client}`)),
       hints: [],

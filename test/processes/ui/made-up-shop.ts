@@ -241,6 +241,7 @@ export class MadeUpShop implements MadeUpSystem {
         matches: [],
         stalls: [],
         untested: [],
+        recoveries: [],
       }));
     }
     const unavailable = { outcome: 'wrong-status', status: 503, sinceMs: sinceMs + 9_000 } as const;

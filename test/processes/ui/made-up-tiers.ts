@@ -46,6 +46,7 @@ export function plantTiers(nodes: readonly MadeUpNode[], nowMs: number): void {
         matches: [],
         stalls: [],
         untested: [],
+        recoveries: [],
       }));
       node.addRecord(portUnitsKind, () => [{ port: String(port), unit: `${pool}.service` }]);
     }

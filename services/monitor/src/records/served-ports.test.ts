@@ -8,5 +8,6 @@ it('a record of release 0.3.0, which ends after three lists, has no stalls', () 
     matches: [],
     stalls: [],
     untested: [],
+    recoveries: [],
   });
 });

@@ -57,6 +57,13 @@ export interface Stall {
   readonly sinceMs: number;
 }
 
+/** A port that hung, and serves its clients again. That is confirmed only by a later scan. */
+export interface Recovery {
+  readonly port: number;
+  /** The Unix time of the first scan that found no waiting requests. */
+  readonly sinceMs: number;
+}
+
 export interface ServedPorts {
   readonly ports: readonly ServedPort[];
   readonly shortClients: readonly ShortClient[];
@@ -64,6 +71,8 @@ export interface ServedPorts {
   readonly stalls: readonly Stall[];
   /** The ports that hung, and have not been seen to serve a client since. */
   readonly untested: readonly number[];
+  /** The hangs that have ended in the last minutes. */
+  readonly recoveries: readonly Recovery[];
 }
 
 export const servedLimits = { ports: 128, shortClients: 128, matches: 128, stalls: 16 } as const;
@@ -91,6 +100,7 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
     'some ports and their clients',
     'stalls',
     'untested',
+    'recoveries',
     'ports',
     'shortClients',
     'matches',
@@ -98,7 +108,14 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
   isEmpty: (served) => Object.values(served).every(isEmptyList),
   summary: 'How the TCP ports of the machine serve their clients, and the clients that only the server can see.',
   examples: [
-    { ports: [], shortClients: [], matches: [], stalls: [{ port: 80, sinceMs: 1_800_000_000_000 }], untested: [443] },
+    {
+      ports: [],
+      shortClients: [],
+      matches: [],
+      stalls: [{ port: 80, sinceMs: 1_800_000_000_000 }],
+      untested: [443],
+      recoveries: [],
+    },
     {
       ports: [
         { port: 6_379, state: 'open', owner: 'redis-server' },
@@ -108,6 +125,7 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
       matches: [{ client: 'ba9876543210', port: 6_379, clientPort: 41_234 }],
       stalls: [{ port: 8_080, sinceMs: 1_800_000_000_000 }],
       untested: [6_379],
+      recoveries: [{ port: 443, sinceMs: 1_800_000_060_000 }],
     },
   ],
   ...codecOf(
@@ -129,6 +147,10 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
         [],
       ),
       untested: field.appended(field.list(portField, servedLimits.stalls), []),
+      recoveries: field.appended(
+        field.list(field.object({ port: portField, sinceMs: field.time }), servedLimits.stalls),
+        [],
+      ),
     }),
   ),
 };

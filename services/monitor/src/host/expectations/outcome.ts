@@ -1,5 +1,5 @@
 /** Decides what has become of a finding about a port that has stalled. */
-import type { Finding } from '@starling/monitor/api';
+import { factsOf, type Finding, startMsOf } from '@starling/monitor/api';
 import { subjectId } from '../../core/causes/subject.ts';
 import type { KindEnds, Verdict } from '../../core/incidents/problem.ts';
 import type { FinderView } from '../../records/finder-view.ts';
@@ -9,9 +9,18 @@ export const expectationEnds: KindEnds = {
   'port-stalled': { endOf: endOfStalledPort },
 };
 
-/** The hang of a port that has had no client since ends as unmeasured, because nobody knows whether the port answers. */
-function endOfStalledPort({ node, about }: Finding, { record }: FinderView): Verdict | undefined {
-  const untested = record(servedPortsKind, node)?.untested ?? [];
-  const isUntested = untested.some((port) => about === subjectId('port', node, String(port)));
-  return isUntested ? { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' } : undefined;
+/**
+ * A hang has ended when its waiting requests vanished, and not when a later client proved the recovery. The hang of a port
+ * that has had no client since ends as unmeasured, because nobody knows whether the port answers.
+ */
+function endOfStalledPort(vanished: Finding, { record, localTime }: FinderView): Verdict | undefined {
+  const { node, about } = vanished;
+  const { untested = [], recoveries = [] } = record(servedPortsKind, node) ?? {};
+  const isItsPort = (port: number): boolean => about === subjectId('port', node, String(port));
+  if (untested.some(isItsPort)) return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
+  const { portFault = 'unanswered' } = factsOf(vanished);
+  const recovery = recoveries.find(({ port }) => isItsPort(port));
+  if (recovery === undefined || portFault !== 'unanswered') return undefined;
+  const goodSinceMs = localTime(node, recovery.sinceMs);
+  return goodSinceMs > startMsOf(vanished) ? { state: 'ended', outcome: 'resolved', goodSinceMs } : undefined;
 }

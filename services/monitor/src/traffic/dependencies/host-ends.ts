@@ -149,9 +149,7 @@ export class HostEnds implements Ends {
           this.#waitedPortsOf(client, wallMs).includes(port),
       );
     return (
-      this.ports.hasNewBacklog(monotonicMs) ||
-      this.portsWithoutEdge(wallMs).length > 0 ||
-      [...this.#clients].some(isAsked)
+      this.ports.needsScans(monotonicMs) || this.portsWithoutEdge(wallMs).length > 0 || [...this.#clients].some(isAsked)
     );
   }
 
@@ -237,6 +235,7 @@ export class HostEnds implements Ends {
       matches: this.#matches,
       stalls: this.ports.stalls(),
       untested: this.ports.untested(),
+      recoveries: this.ports.recoveries(this.#context.clock.now()),
     };
   }
 

@@ -6,7 +6,14 @@ import { minuteMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { type TcpSocket, tcpStates } from '../../machine/connections.ts';
 import { findRestartLoop } from '../../core/findings/restart-loop.ts';
-import { portFaults, type PortState, type ServedPort, servedLimits, type Stall } from '../../records/served-ports.ts';
+import {
+  portFaults,
+  type PortState,
+  type Recovery,
+  type ServedPort,
+  servedLimits,
+  type Stall,
+} from '../../records/served-ports.ts';
 import { Sustained } from '../../platform/sustained.ts';
 import { edgeLimits } from './edges.ts';
 import { type Flows, sshPort } from './flows.ts';
@@ -26,6 +33,8 @@ const unansweredMs = 45_000;
  * after `minMs`. A port without clients is published as untested after `withoutClientsMs`, and a closed port after `maxMs`.
  */
 const recheck = { minMs: 10_000, withoutClientsMs: 60_000, maxMs: 150_000 } as const;
+/** The end of a hang is published for this time, within which every node has ended its finding. */
+const recoveryShownMs = 3 * minuteMs;
 /** A port that leaks connections, but answers, is not examined again for this time. */
 const clearedMs = 10 * minuteMs;
 
@@ -92,6 +101,8 @@ interface Port {
   formerHang: { readonly silentSinceMs: number; readonly vanishedAtMs: number } | null;
   /** True from the end of the backlog of a hang until the port serves a client. */
   isUntested: boolean;
+  /** When the backlog of the latest hang vanished, if the port has served a client since. */
+  recoveredAtMs: number | null;
   clearedAtMs: number;
 }
 
@@ -205,8 +216,7 @@ export class PortJudge {
         connected.has(number) || closing.has(number) || (hasUntracedClients && usedByMembers.has(number));
       const isServing = hasClients && !unserved.has(number) && port.listener.waiting === 0;
       if (port.formerHang?.vanishedAtMs === nowMs) port.isUntested = true;
-      else if (isServing && nowMs - (port.formerHang?.vanishedAtMs ?? 0) >= recheck.minMs)
-        Object.assign(port, { isUntested: false, formerHang: null });
+      else if (isServing && nowMs - (port.formerHang?.vanishedAtMs ?? 0) >= recheck.minMs) recover(port);
       port.backlog = backlog;
     }
   }
@@ -225,12 +235,11 @@ export class PortJudge {
     return [...this.#ports.values()].some(({ rebound }) => rebound.isFiring);
   }
 
-  /** True while a backlog is new or the backlog of a hang has just vanished, so that the sockets should be scanned often. */
-  hasNewBacklog(nowMs: number): boolean {
+  /** True while a backlog is new or a port hangs. Frequent scans then date the start and the end of the hang. */
+  needsScans(nowMs: number): boolean {
     return [...this.#ports.values()].some(
-      ({ backlog, formerHang, isListening }) =>
-        (formerHang !== null && isListening) ||
-        (backlog?.silentSinceMs === null && nowMs - backlog.sinceMs < 2 * unansweredMs),
+      (port) =>
+        silentSinceMsOf(port) !== null || (port.backlog !== null && nowMs - port.backlog.sinceMs < 2 * unansweredMs),
     );
   }
 
@@ -267,6 +276,15 @@ export class PortJudge {
     return [...this.#ports].flatMap(([number, port]) => (port.isUntested ? number : [])).slice(0, servedLimits.stalls);
   }
 
+  recoveries({ monotonicMs, wallMs }: Now): Recovery[] {
+    const recoveries = [...this.#ports].flatMap(([port, { recoveredAtMs }]): Recovery | [] => {
+      const ageMs = monotonicMs - (recoveredAtMs ?? Number.NEGATIVE_INFINITY);
+      // Whole seconds keep the record the same from one scan to the next.
+      return ageMs < recoveryShownMs ? { port, sinceMs: 1_000 * Math.round((wallMs - ageMs) / 1_000) } : [];
+    });
+    return recoveries.slice(0, servedLimits.stalls);
+  }
+
   /** Lists the ports, with faults first. If there are too many, the ports with regular clients stay. */
   list(nowMs: number): ServedPort[] {
     const isCrowded = this.#ports.size > servedLimits.ports;
@@ -280,6 +298,12 @@ export class PortJudge {
       )
       .slice(0, servedLimits.ports);
   }
+}
+
+function recover(port: Port): void {
+  port.recoveredAtMs = port.formerHang?.vanishedAtMs ?? port.recoveredAtMs;
+  port.isUntested = false;
+  port.formerHang = null;
 }
 
 /** Continues a backlog as long as its connections still wait, and the service has read from none of them. */
@@ -335,6 +359,7 @@ function newPort(listener: PortListener, nowMs: number): Port {
     backlog: null,
     formerHang: null,
     isUntested: false,
+    recoveredAtMs: null,
     clearedAtMs: Number.NEGATIVE_INFINITY,
   };
 }
