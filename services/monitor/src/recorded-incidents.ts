@@ -5,7 +5,7 @@ import { isAbsence } from './core/findings/finding-kinds.ts';
 import { ruleOf } from './core/rules/overflow.ts';
 import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.ts';
 import { completeFinding, type FindingDraft } from './core/findings/finder.ts';
-import type { Incident } from '@starling/telemetry/kinds';
+import { datedCrashId, type Incident } from '@starling/telemetry/kinds';
 import {
   defaultShutdownGraceMs,
   shutdownText,
@@ -15,10 +15,10 @@ import {
 import { endOf, type LoggedIncident } from './core/incidents/incident.ts';
 
 /**
- * A downtime must be at least this long to count as an incident. A crash is dated by the node's last save, which may be
- * a minute earlier, so even an instant restart can look like a short outage.
+ * A downtime after a crash must be at least this long to count as an incident, since even an instant restart looks like a
+ * short outage. Peers date a crash up to 15 s too early, and the node's last save may be a minute earlier than the crash.
  */
-const minOutageMs = 75_000;
+const minOutageMs = { datedByPeers: 30_000, datedBySave: 75_000 } as const;
 
 /**
  * Converts the conditions and downtimes in a node's published history to incidents.
@@ -72,7 +72,7 @@ function draftOf({ id: subject, name }: Pick<NodeStatus, 'id' | 'name'>, record:
     return { subject, id, cause: ruleOf(record), severity: type, text, isCondition: true };
   const durationMs = (untilMs ?? sinceMs) - sinceMs;
   if (type === 'lost')
-    return durationMs < minOutageMs
+    return durationMs < (id === datedCrashId ? minOutageMs.datedByPeers : minOutageMs.datedBySave)
       ? null
       : { subject, cause: 'missing', severity: 'critical', text: 'missing', statement: statementOfMissing(name) };
   if (durationMs < defaultShutdownGraceMs) return null;

@@ -2,6 +2,7 @@
 export { longKinds } from '../past/format/long-recap.ts';
 export {
   decodeRecap,
+  datedCrashId,
   type Incident,
   type Recap,
   recapKind,

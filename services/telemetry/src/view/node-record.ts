@@ -26,6 +26,7 @@ import {
 import { FeatureRecords } from './feature-records.ts';
 import { NodeMetrics } from './node-metrics.ts';
 import type { NodeSources } from './node-sources.ts';
+import { recapKind } from '../past/format/recap.ts';
 import { maxCalmGapMs, maxIdleGapMs } from '../past/copies/resample.ts';
 
 /** The metric that says how long a node's process has been running. */
@@ -71,6 +72,9 @@ export class NodeRecord {
   #sequence = 0;
   #via: NodeId | null = null;
   #createdAtMs = 0;
+  #lifetimeMs = 0;
+  #runSinceMs = Number.POSITIVE_INFINITY;
+  #hasPublishedHistory = false;
   /** The node was alive until this time, although it published nothing: its peers would have reported its loss. */
   #aliveUntilMs = Number.NEGATIVE_INFINITY;
   /**
@@ -105,15 +109,32 @@ export class NodeRecord {
       : this.#createdAtMs;
   }
 
+  /** When the oldest known message of the node's present run was created, on this node's monotonic clock. */
+  get runSinceMs(): number {
+    return this.#runSinceMs;
+  }
+
+  /** False for a program, for a node with telemetry only, and in the first seconds of any other node. */
+  get hasPublishedHistory(): boolean {
+    return this.#hasPublishedHistory;
+  }
+
+  /** Returns when the node was last known to run, for a run that has just turned out to be over. */
+  endOfRunMs(nowMs: number): number {
+    return this.state === 'alive' ? Math.max(this.#createdAtMs, this.#lastSkippedAtMs(nowMs)) : this.lastSeenAtMs;
+  }
+
   /**
    * A calm node publishes only once a minute, but its death is noticed within seconds. Its absence is therefore dated
    * from the last measurement that it has skipped, and not from its last record.
    */
+  #lastSkippedAtMs(nowMs: number): number {
+    const skippedMs = Math.min(this.#lifetimeMs, maxCalmGapMs) - maxIdleGapMs;
+    return Math.min(this.#createdAtMs + skippedMs, nowMs - limits.idleIntervalMs);
+  }
+
   setState(state: MemberState, nowMs: number): void {
-    if (this.state === 'alive') {
-      const skippedMs = Math.min(this.bundles()[0]?.bundle.lifetimeMs ?? 0, maxCalmGapMs) - maxIdleGapMs;
-      this.#aliveUntilMs = Math.min(this.#createdAtMs + skippedMs, nowMs - limits.idleIntervalMs);
-    }
+    if (this.state === 'alive') this.#aliveUntilMs = this.#lastSkippedAtMs(nowMs);
     this.state = state;
     this.stateSinceMs = nowMs;
     this.cachedStatus = null;
@@ -156,11 +177,19 @@ export class NodeRecord {
       this.#previousCreatedAtMs = this.#incarnation === 0 ? null : this.#createdAtMs;
       [this.#incarnation, this.#sequence] = [incarnation, 0];
       this.#hasUntoldRestart = this.#previousCreatedAtMs !== null;
+      this.#runSinceMs = Number.POSITIVE_INFINITY;
       this.conditions = [];
       this.metrics.onRestart();
       this.records.onRestart();
     }
-    if (sequence > this.#sequence) [this.#sequence, this.#via, this.#createdAtMs] = [sequence, via, nowMs - ageMs];
+    this.#hasPublishedHistory ||= superseding.includes(recapKind.number);
+    this.#runSinceMs = Math.min(this.#runSinceMs, nowMs - ageMs);
+    if (sequence > this.#sequence) {
+      this.#sequence = sequence;
+      this.#via = via;
+      this.#createdAtMs = nowMs - ageMs;
+      this.#lifetimeMs = bundle.lifetimeMs;
+    }
     for (const kind of superseding) if (this.#sources.kinds.has(kind)) this.#sources.records.onRecord(this.id, kind);
     for (const kind of event.dropped) if (this.#sources.kinds.has(kind)) this.#sources.records.onRecord(this.id, kind);
     if (!superseding.includes(kinds.descriptor)) return false;

@@ -17,6 +17,7 @@ import { printableReason } from './event-timeline.ts';
 import { describeIsolation, Isolation } from './isolation.ts';
 import type { NodeRecord } from './node-record.ts';
 import { type NodeTable, podUidLabel } from './node-table.ts';
+import { describeForgetting } from '../past/copies/lifecycle-events.ts';
 import type { NetworkPast } from '../past/copies/network-past.ts';
 import type { SampleContext } from '../past/copies/recent-samples.ts';
 import { PeerList } from './peer-list.ts';
@@ -170,7 +171,7 @@ export class ViewUpdater {
     const isUnbroken = node.state === 'alive' && node.incarnation === bundle.incarnation;
     const unbrokenMs = isUnbroken ? now.monotonicMs - node.stateSinceMs : 0;
     const previous = event.kinds.map((kind) => node.records.cached(kind));
-    if (node.incarnation > 0 && bundle.incarnation > node.incarnation) this.#past.onRestart(node);
+    if (node.incarnation > 0 && bundle.incarnation > node.incarnation) this.#past.onRestart(node, ageMs, now);
     const isDescribed = node.merge(event, now.monotonicMs);
     this.#hideFailureOfDeparted(node);
     node.cachedStatus = null;
@@ -321,9 +322,8 @@ export class ViewUpdater {
   #onForgotten({ origin: id, isRevoked }: EventOf<'member-forgotten'>, now: Now): void {
     const node = this.#table.nodes.get(id);
     if (node === undefined) return;
-    const text = isRevoked ? `${node.name} was revoked.` : `${node.name} was removed from the list of nodes.`;
-    this.#table.timeline.add('forgotten', id, text, now);
-    this.#past.onForgotten(node, now);
+    this.#table.timeline.add('forgotten', id, describeForgetting(node.name, isRevoked === true), now);
+    this.#past.onForgotten(node, isRevoked === true, now);
     this.#table.delete(node);
     this.anomalies.forget(id);
     this.#table.notify((listener) => listener.onNodeForgotten?.(id));

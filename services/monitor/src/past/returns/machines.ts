@@ -57,16 +57,26 @@ export async function keepFormerNodes(context: Context): Promise<void> {
     adopt: (copies) => {
       const told = confirmedEntries(
         copies,
-        ({ id }) => id,
+        ({ id, wasStillMember = false }) => `${id} ${wasStillMember}`,
         ({ forgottenAtMs }) => forgottenAtMs,
       );
-      // A node that was away has forgotten a machine only at its return.
-      const news = told.filter(({ id, forgottenAtMs }) =>
-        former.all.every((own) => own.id !== id || own.forgottenAtMs > forgottenAtMs + saveDelayMs),
-      );
-      former.add(news.map(withPrintableTexts), clock.now().wallMs);
+      const news = told.filter((outline) => former.all.every((own) => own.id !== outline.id || isBetter(outline, own)));
+      former.add(news.sort(compareCompleteness).map(withPrintableTexts), clock.now().wallMs);
     },
   });
+}
+
+/** Orders the outlines of one member. An outline is more complete if it has a later run, or the removal of the member. */
+function compareCompleteness(a: FormerNode, b: FormerNode): number {
+  return a.incarnation - b.incarnation || Number(b.wasStillMember === true) - Number(a.wasStillMember === true);
+}
+
+function isBetter(told: FormerNode, own: FormerNode): boolean {
+  const order = compareCompleteness(told, own);
+  if (order !== 0) return order > 0;
+  const laterMs = told.forgottenAtMs - own.forgottenAtMs;
+  // A node that was away has missed the end of a run, or has forgotten a machine only at its return.
+  return own.wasStillMember === true ? laterMs > saveDelayMs : laterMs < -saveDelayMs;
 }
 
 function withPrintableTexts(node: FormerNode): FormerNode {

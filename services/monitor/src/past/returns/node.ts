@@ -69,6 +69,7 @@ export const returnsFeature: Provider<NoSettings, OwnNeeds, Offers> = {
     await keepFormerNodes(context);
     return {
       offers: { lastHeardMs },
+      stop: () => context.networkPast.onStop(clock.now()),
       onEvent: (event, now) => {
         if (event.type === 'peer-up') watch.onPeerUp(event.connection, now);
         if (event.type === 'peer-down') watch.onPeerDown(event.connection, now);

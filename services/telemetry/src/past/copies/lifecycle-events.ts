@@ -5,6 +5,7 @@
 import { type Labelled, printable, type TimelineEvent } from '@starling/contract';
 import type { Incident } from '../format/recap.ts';
 import { describeRestart, type Restart } from '../../records/restarts.ts';
+import type { FormerNode } from './former-nodes.ts';
 
 /**
  * Tolerance when matching an observed outage with the node's own record of it. That record is exact only to about a
@@ -40,6 +41,15 @@ export function lifecycleEvents(
     else add('joined', untilMs, `${name} ${isFirstStart ? 'joined' : 'started again'}${change}${reason}.`);
   }
   return events;
+}
+
+export function describeForgetting(name: string, isRevoked: boolean): string {
+  return isRevoked ? `${name} was revoked.` : `${name} was removed from the list of nodes.`;
+}
+
+export function forgettingEvent({ id, name, forgottenAtMs, isRevoked = false }: FormerNode): TimelineEvent {
+  const time = new Date(forgottenAtMs).toISOString();
+  return { type: 'forgotten', node: id, name, time, text: describeForgetting(name, isRevoked) };
 }
 
 /** Returns true if a node was last heard at a time (`atMs`) that falls in one of its own recorded downtimes. */

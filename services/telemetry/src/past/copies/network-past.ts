@@ -13,9 +13,9 @@ import { flatMapInSlices } from '@starling/runtime';
 import type { EventSelection, HistorySelection, IncidentMapper, TimeRange } from '../../view/network-reader.ts';
 import type { NodeRecord } from '../../view/node-record.ts';
 import type { NodeTable } from '../../view/node-table.ts';
-import { FormerNodes } from './former-nodes.ts';
+import { type FormerNode, FormerNodes, maxFormerNodes } from './former-nodes.ts';
 import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.ts';
-import { isDuringOutage, isNearOutage, lifecycleEvents } from './lifecycle-events.ts';
+import { forgettingEvent, isDuringOutage, isNearOutage, lifecycleEvents } from './lifecycle-events.ts';
 import { NodeHistory } from './node-history.ts';
 import { sampledValues } from './node-past.ts';
 import { rangeOfCopy, type RecentCopy, valuesInCopies } from './recent-copy.ts';
@@ -31,7 +31,7 @@ const sampleMargin = 12;
 /** Maximum number of events in one response. The newest events are kept. */
 const maxEvents = 5_000;
 
-/** A copy for a peer names this many nodes, which have restarted last. */
+/** A copy for a peer says of this many restarted or absent nodes when they were last heard. */
 const maxLastHeard = 1_000;
 
 /** Neither the incident log nor a published history has these events. Only this node's stream has them. */
@@ -44,7 +44,7 @@ const unrecordedTypes: ReadonlySet<TimelineEvent['type']> = new Set([
   'peer-down',
 ]);
 
-export type SharedPast = Pick<NetworkPast, 'former' | 'recentCopy' | 'inherit'>;
+export type SharedPast = Pick<NetworkPast, 'former' | 'onStop' | 'recentCopy' | 'inherit'>;
 
 export class NetworkPast {
   readonly recent = new RecentSamples();
@@ -64,19 +64,36 @@ export class NetworkPast {
     this.#knownSinceMs = table.options.clock.now().monotonicMs;
   }
 
-  /** Call it before the first record of a node's new run is merged. */
-  onRestart({ id, lastSeenAtMs }: NodeRecord): void {
-    this.#lastHeardMs.delete(id);
-    this.#lastHeardMs.set(id, lastSeenAtMs);
+  /** Call it before the first record of a node's new run is merged. `ageMs` is the age of that record. */
+  onRestart(node: NodeRecord, ageMs: number, now: Now): void {
+    const endMs = node.endOfRunMs(now.monotonicMs - ageMs);
+    this.#lastHeardMs.delete(node.id);
+    this.#lastHeardMs.set(node.id, endMs);
+    if (node.hasPublishedHistory) return;
+    // Only the other members can remember the earlier runs of a member that publishes no history.
+    const untilMs = Math.max(0, Math.round(now.wallMs - ageMs));
+    const sinceMs = Math.max(0, Math.min(untilMs, Math.round(now.wallMs - now.monotonicMs + endMs)));
+    const outage = { type: node.state === 'left' ? 'stopped' : 'lost', sinceMs, untilMs } as const;
+    const outline = this.#historyOf(node).outline(now);
+    const outages = node.state === 'alive' ? [] : [outage];
+    this.former.append({ ...outline, forgottenAtMs: untilMs, wasStillMember: true, outages }, now.wallMs);
+  }
+
+  /** Keeps the outlines of the members that publish no history, because such a member may be gone at the next start. */
+  onStop(now: Now): void {
+    const { nodes, options } = this.#table;
+    const members = nodes.values().filter(({ id, hasPublishedHistory }) => !hasPublishedHistory && id !== options.self);
+    for (const node of members.filter(({ id }) => !this.former.forgottenOutlineOf(id)).take(maxFormerNodes))
+      this.former.append({ ...this.#historyOf(node).outline(now), wasStillMember: true }, now.wallMs);
   }
 
   /** Call it before the node is deleted from the table. */
-  onForgotten(node: NodeRecord, now: Now): void {
+  onForgotten(node: NodeRecord, isRevoked: boolean, now: Now): void {
     this.#lastHeardMs.delete(node.id);
     if (!this.former.hasRoomAt(now.wallMs)) return;
     // The old records of a forgotten node can return for a moment, and must not prolong its membership.
-    if (this.former.all.some(({ id, incarnation }) => id === node.id && incarnation >= node.incarnation)) return;
-    this.former.add([this.#historyOf(node).outline(now)], now.wallMs);
+    if ((this.former.forgottenOutlineOf(node.id)?.incarnation ?? -1) >= node.incarnation) return;
+    this.former.append({ ...this.#historyOf(node).outline(now), ...(isRevoked && { isRevoked }) }, now.wallMs);
   }
 
   /** @param errorMs how far the clock of this node is ahead of most clocks */
@@ -97,9 +114,17 @@ export class NetworkPast {
       });
       return Object.fromEntries(lists);
     };
-    const heard = [...this.#lastHeardMs]
+    // A node can ask before the first record of its new run has arrived here, and must not get the date of an earlier crash.
+    const absent = [...nodes.values()].filter(({ state }) => state === 'suspect' || state === 'failed');
+    const heard = [
+      ...this.former.forgotten.flatMap((outline) =>
+        outline.isRetired ? [] : [[outline.id, lastHeardMsOf(outline)] as const],
+      ),
+      ...[...this.#lastHeardMs].map(([id, atMs]) => [id, atMs + offsetMs] as const),
+      ...absent.map(({ id, lastSeenAtMs }) => [id, lastSeenAtMs + offsetMs] as const),
+    ]
       .slice(-maxLastHeard)
-      .map(([id, atMs]) => [id, Math.max(0, Math.round(atMs + offsetMs - errorMs))] as const);
+      .map(([id, atMs]) => [id, Math.max(0, Math.round(atMs - errorMs))] as const);
     return {
       fromMs: range.fromMs,
       stepMs: range.stepMs,
@@ -158,7 +183,7 @@ export class NetworkPast {
     const recent = await this.recent.read(atMs - now.wallMs + now.monotonicMs - marginMs, metrics);
     const members = await flatMapInSlices([...this.#table.nodes.values()], (node) => {
       const summary = this.#historyOf(node).at(atMs, now, metrics, recent.get(node.id));
-      return summary === null ? [] : [summary];
+      return summary === null || this.#wasOffTheList(summary, atMs) ? [] : [summary];
     });
     // A successor continues the history of the node that it has replaced, and so already stands for that machine.
     const names = new Set(members.map(qualifiedNameOf));
@@ -171,6 +196,12 @@ export class NetworkPast {
       return { ...node, values: Object.fromEntries(values) };
     };
     return [...members, ...former.map(withValues)];
+  }
+
+  /** A machine that returns after it was forgotten lists its whole absence, although it was no member in the later part. */
+  #wasOffTheList({ id, missingSince, leftSince = missingSince }: NodeSummary, atMs: number): boolean {
+    const forgottenAtMs = this.former.forgottenOutlineOf(id)?.forgottenAtMs ?? Number.POSITIVE_INFINITY;
+    return leftSince !== undefined && Date.parse(leftSince) <= forgottenAtMs && forgottenAtMs <= atMs;
   }
 
   conditionStartMs(id: NodeId, conditionId: string): number | undefined {
@@ -195,14 +226,18 @@ export class NetworkPast {
       return lifecycleEvents(node, outages, history.restarts(now));
     });
     const more = (await moreEvents?.((node, atMs) => isDuringOutage(outagesByNode.get(node) ?? [], atMs))) ?? [];
+    const forgotten = this.former.forgotten.filter(({ id }) => hasAll && (only === undefined || id === only));
     const isUnrecorded = ({ type, node, time }: TimelineEvent): boolean => {
+      const outline = type === 'forgotten' ? this.former.forgottenOutlineOf(node ?? '') : undefined;
+      // The outline outlasts a restart, so it replaces the event. An event from before the outline is another removal.
+      if (outline !== undefined && Date.parse(time) >= outline.forgottenAtMs - 1_000) return false;
       if (type !== 'joined' && type !== 'left') return hasAll && unrecordedTypes.has(type);
       // At startup, every other node appears to join. Drop that event if the node's recap has its real start time.
       const known = this.#table.nodes.get(node ?? '');
       if (type === 'joined' && known !== undefined && this.#historyOf(known).recap(now) !== null) return false;
       return !isNearOutage(outagesByNode.get(node) ?? [], Date.parse(time));
     };
-    return [...more, ...stopsAndStarts, ...seen.filter(isUnrecorded)]
+    return [...more, ...stopsAndStarts, ...forgotten.map(forgettingEvent), ...seen.filter(isUnrecorded)]
       .map((event) => ({ event, atMs: Date.parse(event.time) }))
       .filter(({ atMs }) => atMs >= fromMs)
       .sort((a, b) => a.atMs - b.atMs)
@@ -230,11 +265,24 @@ export class NetworkPast {
 
   #historyOf(node: NodeRecord): NodeHistory {
     const isSelf = node.id === this.#table.options.self;
-    return new NodeHistory(
-      node,
-      this.#table.metrics,
-      isSelf ? this.ownLongRecap : undefined,
-      this.#inherited.get(node.id),
-    );
+    return new NodeHistory(node, this.#table.metrics, {
+      ownLongRecap: isSelf ? this.ownLongRecap : undefined,
+      inherited: this.#inherited.get(node.id),
+      lastHeardMs: this.#previousRunHeardMs(node.id),
+    });
   }
+
+  /** Returns the Unix time at which this node last heard the previous run of a node. */
+  #previousRunHeardMs(id: NodeId): number | undefined {
+    const { wallMs, monotonicMs } = this.#table.options.clock.now();
+    const heardMs = this.#lastHeardMs.get(id);
+    if (heardMs !== undefined) return heardMs + wallMs - monotonicMs;
+    const outline = this.former.forgottenOutlineOf(id);
+    return outline && lastHeardMsOf(outline);
+  }
+}
+
+/** A node is forgotten only while it is absent, so its last outage begins when it was last heard. */
+function lastHeardMsOf({ outages, forgottenAtMs }: FormerNode): number {
+  return outages.at(-1)?.sinceMs ?? forgottenAtMs;
 }

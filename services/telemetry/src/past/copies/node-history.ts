@@ -2,7 +2,8 @@
 import type { ConditionInfo, HistorySeries, NodeSummary } from '@starling/contract';
 import { conditionsKind } from '../../records/conditions.ts';
 import { continueRecap, incrementKind } from '../format/increment.ts';
-import { type Incident, type Recap, recapKind } from '../format/recap.ts';
+import { withCrashDate } from '../format/crash-date.ts';
+import { datedCrashId, type Incident, type Recap, recapKind } from '../format/recap.ts';
 import { type Restart, restartsKind } from '../../records/restarts.ts';
 import { longKinds, type LongRecap, type LongSpan } from '../format/long-recap.ts';
 import { recapDetailKind, withDetail } from '../format/recap-detail.ts';
@@ -34,27 +35,29 @@ const gapToleranceMs = 60_000;
  */
 const startToleranceMs = 1_000;
 
+/** What this node knows about another node beyond that node's published history. */
+interface OwnKnowledge {
+  /** Reads the month and the year from local storage, because they are not always published. Only for the local node. */
+  readonly ownLongRecap?: LongRecapReader | undefined;
+  /** The recent values that the peers have handed on, by metric id. */
+  readonly inherited?: ReadonlyMap<string, PastValues> | undefined;
+  /** The Unix time at which this node last heard the previous run of the node. */
+  readonly lastHeardMs?: number | undefined;
+}
+
 export class NodeHistory {
   readonly #node: NodeRecord;
   readonly #registry: MetricRegistry;
   readonly #ownLongRecap: LongRecapReader | undefined;
   readonly #inherited: ReadonlyMap<string, PastValues> | undefined;
+  readonly #lastHeardMs: number | undefined;
   /**
    * Caches the node's decoded 24-hour history. An instance serves a single request, so the cache cannot become stale.
    */
   #recap: Recap | null | undefined;
 
-  /**
-   * `ownLongRecap` is passed only if `node` is the local node. The function reads the month-long and year-long history
-   * from local storage, because that history is not always published. `inherited` has the recent values that the peers
-   * have handed on, by metric id.
-   */
-  constructor(
-    node: NodeRecord,
-    registry: MetricRegistry,
-    ownLongRecap?: LongRecapReader,
-    inherited?: ReadonlyMap<string, PastValues>,
-  ) {
+  constructor(node: NodeRecord, registry: MetricRegistry, { ownLongRecap, inherited, lastHeardMs }: OwnKnowledge = {}) {
+    this.#lastHeardMs = lastHeardMs;
     this.#inherited = inherited;
     this.#ownLongRecap = ownLongRecap;
     this.#node = node;
@@ -106,7 +109,8 @@ export class NodeHistory {
     const recap = this.recap(now);
     const newestMs = now.wallMs - now.monotonicMs + this.#node.lastSeenAtMs;
     const periods = recap === null ? [] : measuredPeriods(recap);
-    const { fromMs = newestMs } = periods.pop() ?? {};
+    // A member without a history, such as a program, is known to have run since the oldest record of its present run.
+    const { fromMs = Math.min(newestMs, this.#runSinceMs(now)) } = periods.pop() ?? {};
     // A node publishes its history only occasionally, so the history ends before the node's newest message. Assume that
     // the node was running between these two times.
     const period = [...periods, { fromMs, toMs: newestMs }].filter((one) => one.fromMs <= atMs).at(-1);
@@ -125,6 +129,10 @@ export class NodeHistory {
       ...(conditions.length > 0 && { conditions }),
       values: Object.fromEntries(values),
     };
+  }
+
+  #runSinceMs(now: Now): number {
+    return now.wallMs - now.monotonicMs + this.#node.runSinceMs;
   }
 
   #absentAt(atMs: number, outage: Outage, now: Now): NodeSummary {
@@ -146,6 +154,7 @@ export class NodeHistory {
     const recap = this.recap(now);
     const startsMs = [
       now.wallMs - now.monotonicMs + stateSinceMs,
+      this.#runSinceMs(now),
       ...outages.map(({ sinceMs }) => sinceMs),
       ...(recap === null ? [] : measuredPeriods(recap)).map(({ fromMs }) => fromMs),
     ];
@@ -160,6 +169,8 @@ export class NodeHistory {
     const changedMs = (stored?.bundle.timeMs ?? 0) + differenceMs;
     const open = new Map(this.#node.conditions.map((condition) => [condition.id, condition]));
     const incidents = (this.recap(now)?.incidents ?? []).map((incident) => {
+      // A node that has crashed publishes its history before it has asked its peers for the time of the crash.
+      if (incident.type === 'lost' && incident.id !== datedCrashId) return withCrashDate(incident, this.#lastHeardMs);
       // If the published history shows an alert as firing but the node's newer list of alerts lacks it, the alert has
       // ended.
       if (incident.untilMs !== null || stored === undefined || open.delete(incident.id)) return incident;

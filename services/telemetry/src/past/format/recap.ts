@@ -57,11 +57,17 @@ export interface Incident {
   readonly sinceMs: number;
   /** The end of the incident; null while the incident lasts. */
   readonly untilMs: number | null;
-  /** The id of the condition behind this incident; empty if the incident is a downtime. */
+  /** The id of the condition behind this incident. A downtime has an empty id, or `datedCrashId`. */
   readonly id: string;
   /** The condition's text. If the incident is a downtime, the Starling version with which the node started again. */
   readonly text: string;
 }
+
+/**
+ * Marks a downtime after a crash whose start another node has confirmed. Without this id, the start is the last save of the
+ * crashed node, which may be a minute too early.
+ */
+export const datedCrashId = '(dated)';
 
 export interface Recap {
   /** The time up to which this history has values, in Unix milliseconds by its node's clock. */

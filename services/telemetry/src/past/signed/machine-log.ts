@@ -1,4 +1,5 @@
 /** Records the last week of this machine's conditions, and of the periods in which its node did not run. */
+import { withCrashDate } from '../format/crash-date.ts';
 import { type Incident, maxIncidents } from '../format/recap.ts';
 import type { Condition } from '../../records/conditions.ts';
 
@@ -83,11 +84,7 @@ export class MachineLog {
 
   /** A crash is first dated by the last save, which is too early. Moves the start to a later sign of life. */
   dateCrash(lastHeardMs: number): void {
-    this.#incidents = this.#incidents.map((incident) => {
-      const { type, sinceMs, untilMs } = incident;
-      const isInside = type === 'lost' && sinceMs < lastHeardMs && lastHeardMs < (untilMs ?? 0);
-      return isInside ? { ...incident, sinceMs: Math.round(lastHeardMs) } : incident;
-    });
+    this.#incidents = this.#incidents.map((incident) => withCrashDate(incident, lastHeardMs));
   }
 
   /** Records a clean shutdown of the node. */
