@@ -188,11 +188,20 @@ async function connect(
     changesOf: changesDuring,
     watchMessages: watchSentMessages,
   });
-  await start.requests({ policy, handOver, provideSuccesses, lastFindings, isWatched, probes, registry });
+  await start.requests({
+    policy,
+    handOver,
+    provideSuccesses,
+    lastFindings,
+    loggedIncidents,
+    isWatched,
+    probes,
+    registry,
+  });
   await start.resources();
   await start.revocations({ noteLapse, isRevoked, setRevoked: node.setRevoked });
   await start.seeds({ noteLapse });
-  await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked });
+  await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked, handOver });
   await start.traces();
   await start.trail();
   await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });

@@ -1,6 +1,8 @@
 /** Reconstructs the findings of a past moment from the incident log. */
 import { groupByEach } from '@starling/contract';
-import { type Finding, sortFindings } from '@starling/monitor/api';
+import { type Finding, muteNameOf, type Silence, sortFindings } from '@starling/monitor/api';
+import { attachSilences, windowIdPrefix } from './alerting/silences/findings.ts';
+import { withCurrentRules } from './alerting/silences/former-rules.ts';
 import { finderViewOf, type NetworkSnapshot, withText } from './core/findings/finder.ts';
 import { mergeLostPlaces } from './members/presence/lost-places.ts';
 import { findingsOf } from './status-findings.ts';
@@ -10,8 +12,13 @@ import { isSameProblem } from './recorded-incidents.ts';
 /**
  * Returns the findings that were active at a past moment: from this node's incident log, and from the other nodes'
  * published histories for anything that this node did not see.
+ * @param silences the silences that were in force at that moment
  */
-export function pastFindings(past: NetworkSnapshot, incidents: readonly LoggedIncident[]): Finding[] {
+export function pastFindings(
+  past: NetworkSnapshot,
+  incidents: readonly LoggedIncident[],
+  silences: readonly Silence[] = [],
+): Finding[] {
   const atMs = Date.parse(past.asOf.time);
   const open = incidents.filter((incident) => incident.startMs <= atMs && atMs < endOf(incident));
   const byKey = new Map(open.map((incident) => [incident.finding.key, findingAt(incident, atMs)]));
@@ -19,11 +26,34 @@ export function pastFindings(past: NetworkSnapshot, incidents: readonly LoggedIn
   const isObserved = (finding: Finding): boolean =>
     finding.subject.nodes.some((node) => byNode.get(node)?.some((observed) => isSameProblem(observed, finding)));
   const recorded = mergeLostPlaces(findingsOf(past), finderViewOf(past));
-  return sortFindings([...byKey.values(), ...recorded.filter((finding) => !isObserved(finding))]);
+  const findings = [...byKey.values(), ...recorded.filter((finding) => !isObserved(finding))];
+  return sortFindings(attachSilences(findings, withCurrentRules(silences, findings), past.nodes));
 }
 
-function findingAt({ finding: { causeSince: _, ...finding }, steps, startMs }: LoggedIncident, atMs: number): Finding {
+function findingAt(incident: LoggedIncident, atMs: number): Finding {
+  const { steps, startMs, acknowledgements = [] } = incident;
+  // The log has the silence and the acknowledgement of the incident's last moment.
+  const {
+    causeSince: _since,
+    acknowledged: _acknowledged,
+    unacknowledged: _withdrawn,
+    silence,
+    ...finding
+  } = incident.finding;
+  const isOfPolicy = muteNameOf(incident.finding) !== null || silence?.id.startsWith(windowIdPrefix) === true;
+  const isEarlier = ({ time }: { readonly time: string }): boolean => Date.parse(time) <= atMs;
+  const [acknowledged] = acknowledgements
+    .filter(isEarlier)
+    .slice(-1)
+    .flatMap(({ withdrawn, ...given }) => (withdrawn !== undefined && isEarlier(withdrawn) ? [] : given));
   const { severity, text, statement, evidence } =
     steps.filter(({ afterMs }) => startMs + afterMs <= atMs).at(-1) ?? finding;
-  return { ...withText(finding, text, statement), severity, evidence, since: new Date(startMs).toISOString() };
+  return {
+    ...withText(finding, text, statement),
+    severity,
+    evidence,
+    since: new Date(startMs).toISOString(),
+    ...(isOfPolicy && silence && { silence }),
+    ...(acknowledged && { acknowledged }),
+  };
 }

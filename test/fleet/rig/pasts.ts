@@ -36,6 +36,33 @@ export async function differingPasts(fleet: Fleet): Promise<string[]> {
   );
 }
 
+/** What a node says about a past moment, in words that do not depend on the node. */
+async function momentOf(fleet: Fleet, atMs: number, from: string): Promise<string[]> {
+  const query = { at: new Date(epochMs + atMs).toISOString() };
+  const { nodes, findings = [] } = await fleet.api('listNodes', { from, query });
+  const { silences } = await fleet.api('listSilences', { from, query });
+  return [
+    ...nodes.map(({ name, state }) => `${name} ${state}`).sort(),
+    ...findings.map(({ name, cause, silence }) => `${name}: ${cause}${silence ? ', silenced' : ''}`).sort(),
+    ...silences.map(({ node }) => `silence of ${node}`).sort(),
+  ];
+}
+
+/** Returns a sentence for each full node that describes a past moment in other words than the expected words. */
+export async function differingMoments(
+  fleet: Fleet,
+  expected: ReadonlyMap<number, readonly string[]>,
+): Promise<string[]> {
+  const differences: string[] = [];
+  for (const { name } of fleet.machines.filter(isSettled))
+    for (const [atMs, words] of expected) {
+      const told = (await momentOf(fleet, atMs, name)).join('; ');
+      if (told !== words.join('; '))
+        differences.push(`${name} has "${told}" at ${atMs} ms, and not "${words.join('; ')}"`);
+    }
+  return differences;
+}
+
 function isSettled({ node, timeline }: Machine): boolean {
   const view = node.api?.view;
   if (view === undefined || view.asOf().isTelemetryOnly === true) return false;

@@ -82,11 +82,12 @@ import { formerNode, stalls } from './presence-samples.ts';
 import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.ts';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.ts';
 import { cancellationsFile } from '../../../services/monitor/src/alerting/silences/own-cancellations.ts';
+import { silenceLogFile } from '../../../services/monitor/src/alerting/silences/silence-log.ts';
 import { removedMachinesFile } from '../../../services/telemetry/src/past/query/removed-machines.ts';
 import { lossesFile } from '../../../services/telemetry/src/past/store/losses.ts';
 import { workloadChangesFile } from '../../../services/monitor/src/kubernetes/workloads/lasting-changes.ts';
 import { usualSharesFile } from '../../../services/monitor/src/traffic/requests/usual-shares.ts';
-import { silence } from './silence-sample.ts';
+import { loggedSilence, silence } from './silence-sample.ts';
 import { keyOfSeed } from '../../support/seeded-key.ts';
 import { containerRuns, storedName } from './host-samples.ts';
 import { storedIncidents } from './incidents-sample.ts';
@@ -473,6 +474,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     { name: 'web-2', untilMs: timeMs },
   ]),
   'cancellations.json': stateSample(cancellationsFile, [{ key: '0123abcd', version: timeMs, expiresAtMs: timeMs + 1 }]),
+  'silence-log.json': stateSample(silenceLogFile, [loggedSilence]),
   'former-nodes.json': stateSample(formerNodesFile, [formerNode]),
   'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), stalls),
   'sign-outs.json': replicaSample(

@@ -1,10 +1,11 @@
 /** Real nodes crash and return, and then tell the same past as their peers. */
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { HistoryResponse } from '@starling/contract';
-import type { IncidentInfo, MonitorNodesResponse } from '@starling/monitor/api';
+import type { EventsResponse, HistoryResponse } from '@starling/contract';
+import type { IncidentInfo, MonitorNodesResponse, SilencesResponse } from '@starling/monitor/api';
 import { it, type TestContext } from 'vitest';
 import { noRules } from '../../support/cluster-process.ts';
 import { type NodeProcess, ProcessNetwork } from './node-process.ts';
@@ -21,7 +22,12 @@ async function incidentsOf(node: NodeProcess, cause: string): Promise<IncidentIn
 }
 
 /** Starts one node in each of the given zones. The first node is the only sender. */
-async function startNodes({ expect, onTestFinished }: TestContext, zones: readonly string[], policy: object = {}) {
+async function startNodes(
+  { expect, onTestFinished }: TestContext,
+  zones: readonly string[],
+  policy: object = {},
+  firstSettings: Record<string, string> = {},
+) {
   const network = await ProcessNetwork.open();
   const webhook = await NotificationServer.open();
   onTestFinished(() => (webhook.close(), network.close()));
@@ -37,7 +43,7 @@ async function startNodes({ expect, onTestFinished }: TestContext, zones: readon
       STARLING_LABELS: `zone=${zone}`,
       STARLING_SAMPLE_INTERVAL: '1s',
       STARLING_API_PLAINTEXT: 'true',
-      ...(i === 0 && { STARLING_NOTIFY: `http://127.0.0.1:${webhook.port}` }),
+      ...(i === 0 && { STARLING_NOTIFY: `http://127.0.0.1:${webhook.port}`, ...firstSettings }),
     });
     nodes.push(node);
   }
@@ -165,3 +171,127 @@ it(
     expect(await momentsOn(witness)).toEqual(before);
   },
 );
+
+it('a silenced machine that dies, is forgotten and returns changes no earlier moment', options, async (context) => {
+  const { expect } = context;
+  const { network, nodes, first, witness, pass, expectNear } = await startNodes(context, ['a', 'b', 'c']);
+  const victim = nodes[2] as NodeProcess;
+  // Like a program, a node with telemetry only publishes no history.
+  await network.start('lean', [first.address, witness.address], { STARLING_TELEMETRY_ONLY: 'true' });
+  await expect.poll(() => get(witness, '/v1/self'), poll).toMatchObject({ counts: { alive: 4 } });
+  await starling(witness, 'silence', 'node-3', '--for', '2h');
+  await pass(8);
+  const times = [new Date().toISOString()];
+  await pass(8);
+  await victim.kill();
+  const crashedAt = new Date().toISOString();
+  for (const peer of [first, witness]) await expect.poll(() => incidentsOf(peer, 'missing'), poll).toHaveLength(1);
+  times.push(new Date().toISOString());
+  await starling(
+    witness,
+    'silence',
+    'cancel',
+    (await get<SilencesResponse>(witness, '/v1/silences'))?.silences[0]?.id ?? '',
+  );
+  await starling(witness, 'forget', 'node-3');
+  await pass(8);
+  times.push(new Date().toISOString());
+  await pass(2);
+
+  const momentsOn = (node: NodeProcess): Promise<string[][]> =>
+    Promise.all(
+      times.map(async (at) => {
+        const { nodes: members = [], findings = [] } =
+          (await get<MonitorNodesResponse>(node, `/v1/nodes?at=${at}`)) ?? {};
+        const { silences = [] } = (await get<SilencesResponse>(node, `/v1/silences?at=${at}`)) ?? {};
+        return [
+          ...members.map(({ name, state }) => `${name} ${state}`).sort(),
+          ...findings.flatMap(({ cause, isQuiet, silence }) =>
+            isQuiet ? [] : `${cause}${silence ? ', silenced' : ''}`,
+          ),
+          ...silences.map(({ node: name }) => `silence of ${name}`),
+        ];
+      }),
+    );
+  const others = ['lean alive', 'node-1 alive', 'node-2 alive'];
+  const expected = [
+    [...others, 'node-3 alive', 'silence of node-3'],
+    [...others, 'node-3 failed', 'missing, silenced', 'silence of node-3'],
+    others,
+  ];
+  expect(await momentsOn(witness)).toEqual(expected);
+
+  // The demo restarts its nodes without their lists of members.
+  await Promise.all([first, witness].map((node) => node.kill('SIGTERM')));
+  for (const { program } of nodes) rmSync(join(program.dataDir, 'nodes.json'), { force: true });
+  const returned = network.run(victim.program);
+  await returned.self();
+  for (const node of [network.run(first.program), network.run(witness.program), returned]) {
+    await expect.poll(() => momentsOn(node), poll).toEqual(expected);
+    expect(await incidentsOf(node, 'silenced-everywhere')).toEqual([]);
+    const { events = [] } = (await get<EventsResponse>(node, '/v1/events?all=true&node=node-3')) ?? {};
+    expect(events.filter(({ type }) => type === 'forgotten')).toHaveLength(1);
+    expectNear(events.find(({ type }) => type === 'failed')?.time, crashedAt);
+  }
+});
+
+it('a crash that the stalled peers have not noticed is an incident of its true length', options, async (context) => {
+  const { expect } = context;
+  const { network, nodes, first, pass, expectNear } = await startNodes(context, ['a', 'b', 'c']);
+  // The nodes of another network measure the time while this network stands still.
+  const { pass: passElsewhere } = await startNodes(context, ['a', 'b']);
+  const peers = nodes.slice(1);
+  // The node must have saved its history once.
+  await pass(40);
+  for (const peer of peers) peer.signal('SIGSTOP');
+  await first.kill();
+  const crashedAt = new Date().toISOString();
+  await passElsewhere(35);
+  const returned = network.run(first.program);
+  const returnedAt = new Date().toISOString();
+  for (const peer of peers) peer.signal('SIGCONT');
+  for (const node of [...peers, returned]) {
+    const crashes = async () => (await incidentsOf(node, 'missing')).filter(({ finding }) => finding.name === 'node-1');
+    await expect.poll(crashes, poll).toMatchObject([{ outcome: 'resolved' }]);
+    const [crash] = await crashes();
+    expectNear(crash?.start, crashedAt);
+    expectNear(crash?.end, returnedAt);
+  }
+});
+
+it('only the message about its end follows a repaired outage with failed requests', options, async (context) => {
+  const { expect, onTestFinished } = context;
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'starling-log-')));
+  const accessLog = join(folder, 'access.log');
+  writeFileSync(accessLog, '');
+  let status = 200;
+  const shop = createServer((_, response) => response.writeHead(status).end());
+  await new Promise<void>((resolve) => shop.listen(0, '127.0.0.1', resolve));
+  let visitors = 0;
+  const visits = setInterval(() => {
+    const [, day, month, year, time] = new Date().toUTCString().split(' ');
+    const request = `[${day}/${month}/${year}:${time} +0000] "GET / HTTP/1.1" ${status} 12 "-" "Mozilla/5.0"`;
+    appendFileSync(accessLog, `203.0.113.${1 + (visitors++ % 250)} - - ${request}\n`);
+  }, 200);
+  onTestFinished(() => {
+    clearInterval(visits);
+    shop.close().closeAllConnections();
+    rmSync(folder, { recursive: true });
+  });
+  const url = `http://127.0.0.1:${(shop.address() as AddressInfo).port}`;
+  const { webhook, first, pass } = await startNodes(
+    context,
+    ['a', 'b'],
+    { checks: { shop: { url, every: '3s', timeout: '2s', slow: false, unreliable: false } } },
+    { STARLING_REQUESTS: 'true', STARLING_REQUESTS_FROM: `shop=${accessLog}` },
+  );
+  // The node learns the usual answers in six steps of 30 s, and raises an alarm in the fifth step with failures.
+  await pass(215);
+  status = 500;
+  await pass(122);
+  status = 200;
+  await expect.poll(() => incidentsOf(first, 'requests-failing'), poll).toMatchObject([{ outcome: 'resolved' }]);
+  await pass(20);
+  const headlines = webhook.texts.map((text) => text.split('\n')[0] ?? '').filter((line) => line.includes('shop'));
+  expect(headlines).toEqual([expect.stringMatching(/shop is down/), expect.stringMatching(/^Resolved/)]);
+});

@@ -190,8 +190,8 @@ const table = {
   },
   'told-with-cause': {
     class: 'told',
-    sentence: 'Another incident has covered these stalls or kills.',
-    remedy: 'Read that incident. New stalls or kills send a message again.',
+    sentence: 'Another incident has covered these stalls, kills or bad answers.',
+    remedy: 'Read that incident. New stalls, kills or bad answers send a message again.',
   },
 
   'stopped-on-request': {

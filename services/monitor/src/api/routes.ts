@@ -39,7 +39,13 @@ export const monitorRoutes = {
   listSilences: {
     method: 'GET',
     path: monitorPaths.silences,
-    summary: 'The silences that are in force or will begin',
+    summary: 'The silences that are in force or will begin, or that were in force at a past moment',
+    query: {
+      at: {
+        ...apiRoutes.listNodes.query.at,
+        description: 'A moment of the last day: ISO 8601 with a time zone, or how long ago',
+      },
+    },
     response: silencesResponse,
   },
   addSilence: {

@@ -1,6 +1,6 @@
 /** The routes that every node serves with code of the monitor. A node with telemetry only loads this file on demand. */
 import type { Now } from '@starling/gossip';
-import type { MonitorNodesResponse } from '@starling/monitor/api';
+import type { MonitorNodesResponse, MonitorRouteHandlers } from '@starling/monitor/api';
 import { type NetworkReader, viewHandlers } from '@starling/telemetry/view';
 import type { LoggedIncident } from '../core/incidents/incident.ts';
 import { networkEvents } from '../network-incidents.ts';
@@ -8,11 +8,15 @@ import { pastFindings } from '../past-findings.ts';
 import { recordKinds } from '../record-kind-list.ts';
 import type { PlugInHandlers } from '@starling/telemetry/feature';
 
-/** @param logged returns the incident log of this node */
+/**
+ * @param logged returns the incident log of this node
+ * @param listSilences absent on a node with telemetry only
+ */
 export function commonHandlers(
   view: NetworkReader,
   logged: () => readonly LoggedIncident[],
   clock: { now(): Now },
+  listSilences?: MonitorRouteHandlers['listSilences'],
 ): Omit<PlugInHandlers, 'nodesAt'> & { readonly nodesAt: (at: string) => Promise<MonitorNodesResponse> } {
   const handlers = viewHandlers(view, clock, recordKinds, (fromMs, selection) =>
     networkEvents(view, fromMs, { ...selection, logged: logged() }),
@@ -22,7 +26,8 @@ export function commonHandlers(
     nodesAt: async (at) => {
       const incidents = logged();
       const answer = await handlers.nodesAt(at);
-      return { ...answer, findings: pastFindings(answer, incidents) };
+      const past = await listSilences?.({ params: {}, query: { at: answer.asOf.time } });
+      return { ...answer, findings: pastFindings(answer, incidents, past?.silences) };
     },
   };
 }

@@ -13,7 +13,7 @@ export function monitorHandlers(
   features: Partial<MonitorRouteHandlers> = {},
 ): RunningMode['plugInHandlers'] {
   return (view) => ({
-    ...commonHandlers(view, () => findings.incidents(), clock),
+    ...commonHandlers(view, () => findings.incidents(), clock, features.listSilences),
     ...incidentHandlers(view, findings, clock),
     ...summaryHandlers(view, findings, clock, features.listChanges),
     ...serviceHandlers(view, findings, features),

@@ -53,7 +53,8 @@ export const fetchPods = (workload: string, from: string | null): Promise<PodsRe
   requestIfServed(urlOf('/v1/pods', from, { workload }));
 export const fetchScheduling = (node: string, from: string | null): Promise<SchedulingResponse | null> =>
   requestIfServed(urlOf('/v1/scheduling', from, { node }));
-export const fetchSilences = (from: string | null) => request<SilencesResponse>(urlOf(monitorPaths.silences, from));
+export const fetchSilences = (from: string | null, query: { readonly at?: string } = {}) =>
+  request<SilencesResponse>(urlOf(monitorPaths.silences, from, query));
 export const addSilence = (fields: Readonly<Record<string, string>>, from: string | null) =>
   request<SilencesResponse>(urlOf(monitorPaths.silences, from, fields), 'POST');
 export const acknowledge = (fields: Readonly<Record<string, string>>, from: string | null) =>

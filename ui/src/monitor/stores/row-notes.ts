@@ -12,7 +12,7 @@ import { fetchExpectations } from '../api/expectations.ts';
 import { describeMachineSilence } from '../domain/machine-silences.ts';
 import { describePorts, factsOfPorts } from '../domain/ports.ts';
 import { useMonitorNetwork } from './network.ts';
-import { useSilences } from './silences.ts';
+import { useShownSilences } from './silences.ts';
 
 const intervalMs = 30_000;
 
@@ -50,7 +50,7 @@ export function useRowNotes(): (node: ShownNode) => RowNotes {
       ),
   });
   const byNode = computed(() => new Map(answer.value?.nodes.map(({ id, expectations }) => [id, expectations])));
-  const silences = useSilences();
+  const silences = useShownSilences();
   return (node) => {
     const findings = network.findingsByNode.value.get(node.id) ?? [];
     const expectations = byNode.value.get(node.id) ?? [];

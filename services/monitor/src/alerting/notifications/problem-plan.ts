@@ -3,7 +3,7 @@
  * present state, and what people have been told. The counters hold what people know, so all senders plan alike.
  */
 import { factsOf, type Finding, muteNameOf } from '@starling/monitor/api';
-import { countsSiteOf } from '../common/counted-sites.ts';
+import { countsSiteOf } from '../../records/counted-sites.ts';
 import type { Problem } from '../../core/incidents/problem.ts';
 import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.ts';
 import { type ExceptionSwitch, holds } from '../../core/findings/exceptions.ts';

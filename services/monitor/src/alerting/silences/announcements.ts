@@ -18,16 +18,33 @@ const muteShownMs = 3_600_000;
 const policyArrivalMs = 30_000;
 const subject = { type: 'network' as const, nodes: [], name: 'the network' };
 
-export class SilenceAnnouncements {
+interface SeenSilence {
   /**
-   * When this node first saw each silence, on the monotonic clock. The start time in the silence is not used, because
+   * When this node first saw the silence, on the monotonic clock. The start time in the silence is not used, because
    * its signer could backdate it.
    */
-  #seenAtMs: ReadonlyMap<string, number>;
+  readonly seenAtMs: number;
+  /**
+   * True if the silences of its rule covered all running machines when the silence arrived. A silence for one machine does
+   * not become a silence for all machines because the other machines go away, or because this node has lost sight of them.
+   */
+  readonly hasCompletedCover: boolean;
+}
 
-  /** `stored` lists the silences that existed before this node restarted. They cause no new notification. */
-  constructor(stored: readonly Silence[]) {
-    this.#seenAtMs = new Map(stored.map((silence) => [keyOf(silence), Number.NEGATIVE_INFINITY]));
+export class SilenceAnnouncements {
+  #seen: ReadonlyMap<string, SeenSilence>;
+
+  /**
+   * @param stored the silences that existed before this node restarted. They cause no new notification.
+   * @param announcedIds the ids of the findings that were open when this node stopped
+   */
+  constructor(stored: readonly Silence[], announcedIds: ReadonlySet<string> = new Set()) {
+    this.#seen = new Map(
+      stored.map((silence) => [
+        keyOf(silence),
+        { seenAtMs: Number.NEGATIVE_INFINITY, hasCompletedCover: announcedIds.has(findingIdOf(silence)) },
+      ]),
+    );
   }
 
   findings(
@@ -36,25 +53,34 @@ export class SilenceAnnouncements {
     monotonicMs: number,
     now: string,
   ): FindingDraft[] {
-    this.#seenAtMs = new Map(silences.map(keyOf).map((key) => [key, this.#seenAtMs.get(key) ?? monotonicMs]));
-    const seenAtMsOf = (silence: Silence): number => this.#seenAtMs.get(keyOf(silence)) ?? monotonicMs;
+    const seenAtMsOf = (silence: Silence): number => this.#seen.get(keyOf(silence))?.seenAtMs ?? monotonicMs;
     // A silence for one check is as narrow as a silence for one node.
     const oldestFirst = silences
       .filter(({ rule }) => !rule?.startsWith('check:'))
       .sort((a, b) => seenAtMsOf(a) - seenAtMsOf(b) || keyOf(a).localeCompare(keyOf(b)));
     const narrow = oldestFirst.filter((silence) => silence.node !== null || silence.label !== null);
+    const covers = coveringGroups(narrow, nodes);
+    const covering = new Set(covers.flat());
+    this.#seen = new Map(
+      silences.map((silence) => [
+        keyOf(silence),
+        this.#seen.get(keyOf(silence)) ?? { seenAtMs: monotonicMs, hasCompletedCover: covering.has(silence) },
+      ]),
+    );
     const announced = new Set([
       ...oldestFirst.filter((silence) => !narrow.includes(silence) || coversAllNamespaces(silence)),
-      ...completingSilences(narrow, nodes),
+      ...covers.flatMap(
+        (group) => group.findLast((silence) => this.#seen.get(keyOf(silence))?.hasCompletedCover) ?? [],
+      ),
     ]);
     return [...announced].map((silence) => {
-      const { id, rule, by, requestedBy = by, person, reason, since, until } = silence;
+      const { rule, by, requestedBy = by, person, reason, since, until } = silence;
       const place = coversAllNamespaces(silence) ? 'in all namespaces' : 'on all machines';
       const who = person === undefined ? requestedBy : `${person.name} at ${requestedBy}`;
       const terms = `until ${timeOf(until, now)}${reason === '' ? '' : ` (${reason})`}`;
       return {
         subject,
-        id: `${announcementCause}:${id}`,
+        id: findingIdOf(silence),
         cause: announcementCause,
         severity: 'warning',
         since,
@@ -72,6 +98,10 @@ export class SilenceAnnouncements {
   }
 }
 
+function findingIdOf({ id }: Silence): string {
+  return `${announcementCause}:${id}`;
+}
+
 /** Identifies a silence by its start time and its id, because a node could sign a new silence under an old id. */
 function keyOf({ id, since }: Silence): string {
   return `${since} ${id}`;
@@ -83,13 +113,13 @@ function coversAllNamespaces({ label }: Silence): boolean {
   return selector !== null && isOwnerSelected(selector, { namespace: 'ANY' });
 }
 
-/** Returns the newest silence of each rule whose silences together select all running machines. */
-function completingSilences(oldestFirst: readonly Silence[], nodes: readonly NodeStatus[]): Silence[] {
+/** Returns the silences of each rule whose silences together select all running machines. */
+function coveringGroups(oldestFirst: readonly Silence[], nodes: readonly NodeStatus[]): Silence[][] {
   const isCovered = (group: readonly Silence[]): boolean =>
     nodes.every(
       (node) => node.state === 'left' || node.state === 'failed' || group.some((silence) => selectsNode(silence, node)),
     );
-  return [...groupBy(oldestFirst, ({ rule }) => rule).values()].filter(isCovered).flatMap((group) => group.slice(-1));
+  return [...groupBy(oldestFirst, ({ rule }) => rule).values()].filter(isCovered);
 }
 
 interface SeenMute {

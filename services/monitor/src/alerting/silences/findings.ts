@@ -11,7 +11,7 @@ import {
   startMsOf,
 } from '@starling/monitor/api';
 import { togetherMs } from '../../core/findings/began-together.ts';
-import { countsSiteOf } from '../common/counted-sites.ts';
+import { countsSiteOf } from '../../records/counted-sites.ts';
 import { isOwnerSelected, ownerSelectorOf, selectsOwners } from '../../core/policy/owner-selector.ts';
 import type { MaintenanceWindow } from '../../core/policy/sections/windows.ts';
 import { isSelected, type NodeSelector } from '../../core/policy/selector.ts';
@@ -26,6 +26,8 @@ import { withQuietIf } from '../../core/findings/quiet.ts';
 export const announcementCause = 'silenced-everywhere';
 /** The kind of finding that tells of a new mute. Nothing can mute this finding. */
 export const muteAnnouncementCause = 'mute-added';
+/** The id of the silence of a maintenance window begins with this text. */
+export const windowIdPrefix = 'window:';
 
 type Selector = Pick<Silence, 'node' | 'label' | 'rule'> & {
   readonly on?: NodeSelector;
@@ -73,7 +75,7 @@ export function openWindowsOf(windows: readonly MaintenanceWindow[], nowMs: numb
     if (span === null) return [];
     const name = printable(window.name);
     const mute = {
-      id: `window:${name}`,
+      id: `${windowIdPrefix}${name}`,
       since: new Date(span.startMs).toISOString(),
       until: new Date(span.endMs).toISOString(),
       reason: `maintenance window ${name}`,

@@ -71,7 +71,8 @@ async function start(files = new Map<string, string>(), signer = createSigner())
     policy: () => policy,
     noteLapse: () => undefined,
     findings: () => findings,
-    problems: { open: () => [], ended: unused, interrupted: unused, resume: unused },
+    problems: { open: () => [], ended: unused, interrupted: () => [], resume: unused },
+    handOver: () => undefined,
     exceptions: allExceptions,
     isRevoked: (id) => revoked.has(id),
   });

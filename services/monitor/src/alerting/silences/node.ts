@@ -15,10 +15,12 @@
  * mute does (announcements.ts).
  */
 import { randomBytes } from 'node:crypto';
+import { dayMs } from '@starling/contract';
 import type { EntryDraft } from '@starling/gossip/format';
 import { monitorProblem, type MonitorRouteHandlers, type Silence, type SilencesResponse } from '@starling/monitor/api';
 import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
+import { readQueryTime } from '@starling/telemetry/view';
 import { settingNames } from '../../manifest.ts';
 import { findingKinds } from '../../core/findings/finding-kinds.ts';
 import { rulesKind } from '../../core/rules/rules-record.ts';
@@ -38,6 +40,7 @@ import { cancellationsFile, OwnCancellations } from './own-cancellations.ts';
 import { describeEntry, encodeSilence, silencesKind } from './record.ts';
 import { readSilenceRequest } from './request.ts';
 import { checkRuleName } from './rule-names.ts';
+import { SilenceLog, silenceLogFile } from './silence-log.ts';
 
 const settings = {
   announcesSilences: setting(
@@ -48,7 +51,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'policy' | 'noteLapse' | 'findings' | 'problems' | 'exceptions' | 'isRevoked'>;
+type OwnNeeds = Needs<'policy' | 'noteLapse' | 'findings' | 'problems' | 'exceptions' | 'isRevoked' | 'handOver'>;
 type Context = FeatureContext & OwnNeeds;
 
 export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
@@ -56,9 +59,11 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
   start: async (ownContext) => {
     const context = { ...ownContext, clock: majorityClockOf(ownContext.clock) };
     const cancellations = new OwnCancellations(context.self.id, await context.state(cancellationsFile));
+    const silenceLog = new SilenceLog(await context.state(silenceLogFile));
     const replica: Replica = await replicateMemberEntries(context, silencesKind, {
       describeDisplaced: describeEntry,
       onChange: (entries) => {
+        silenceLog.observe(entries, context.isRevoked, context.clock.now().wallMs);
         // Each new cancellation calls this function again, which then finds the next returned entry.
         const [draft] = cancellations.missingIn(entries);
         if (draft !== undefined) replica.put(draft, context.self);
@@ -74,6 +79,7 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
       (draft) => put(context, replica, draft),
     );
     scheduler.every(acknowledgementCheckMs, () => acknowledgements.maintain());
+    keepSilenceLog(context, silenceLog, replica);
     return {
       ...(context.settings.announcesSilences && { findings: startAnnouncements(context, begun) }),
       review: (findings, { nodes }) => {
@@ -86,7 +92,7 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
       },
       reviewStage: 'silence',
       handlers: {
-        ...silenceHandlers(context, replica),
+        ...silenceHandlers(context, replica, silenceLog),
         acknowledge: acknowledgements.acknowledge,
         withdrawAcknowledgement: acknowledgements.withdraw,
       },
@@ -94,8 +100,14 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
   },
 };
 
-function startAnnouncements({ clock, network, policy, scheduler }: Context, begun: () => Silence[]): Finder {
-  const silences = new SilenceAnnouncements(begun());
+function keepSilenceLog({ clock, scheduler, handOver, isRevoked }: Context, log: SilenceLog, replica: Replica): void {
+  // A revocation ends a silence without a change of the replicated entries.
+  scheduler.every(acknowledgementCheckMs, () => log.observe(replica.entries(), isRevoked, clock.now().wallMs));
+  handOver(silenceLogFile, { current: () => log.all, adopt: (copies) => log.adopt(copies, clock.now().wallMs) });
+}
+
+function startAnnouncements({ clock, network, policy, problems, scheduler }: Context, begun: () => Silence[]): Finder {
+  const silences = new SilenceAnnouncements(begun(), new Set(problems.interrupted().map(({ id }) => id)));
   const mutes = new MuteAnnouncements(policy()?.mutes ?? []);
   const observeMutes = (): void => {
     const { catchingUpSince, time } = network.asOf();
@@ -121,7 +133,7 @@ function put({ self }: Context, replica: Replica, draft: EntryDraft): void {
   throw monitorProblem('silence-rejected', detail);
 }
 
-function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRouteHandlers> {
+function silenceHandlers(context: Context, replica: Replica, silenceLog: SilenceLog): Partial<MonitorRouteHandlers> {
   const { self, network, clock, log } = context;
   const answer = (silences: readonly Silence[]): SilencesResponse => {
     const [asOf, nodes, findings] = [network.asOf(), network.statuses(), context.findings()];
@@ -138,7 +150,7 @@ function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRou
   };
   const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);
   return {
-    listSilences: () => answer(current()),
+    listSilences: ({ query: { at } }) => (at === undefined ? answer(current()) : pastSilences(context, silenceLog, at)),
     addSilence: ({ query, client, person, writeId: key = randomBytes(4).toString('hex') }) => {
       const added = (): Silence[] => current().filter(({ id }) => id === key);
       if (added().length > 0) return answer(added());
@@ -179,6 +191,19 @@ function silenceHandlers(context: Context, replica: Replica): Partial<MonitorRou
       log.info({ silence: id, client: client?.name, person }, 'Silence cancelled');
       return answer([silence]);
     },
+  };
+}
+
+/** @throws ProblemError */
+function pastSilences({ network, clock }: Context, log: SilenceLog, at: string): SilencesResponse {
+  const asOf = network.asOf();
+  const ownNowMs = Date.parse(asOf.time);
+  const atMs = readQueryTime('at', at, { nowMs: ownNowMs, maxAgeMs: dayMs });
+  // The moment is given by the clock of this node, and the silences by the clocks of most nodes.
+  const silences = log.at(atMs + clock.now().wallMs - ownNowMs);
+  return {
+    asOf: { node: asOf.node, name: asOf.name, time: new Date(atMs).toISOString() },
+    silences: silences.map((silence) => ({ ...silence, findings: [] })),
   };
 }
 

@@ -44,6 +44,7 @@ import { isOwnAddress, MachineRouters } from './machine-routers.ts';
 import { type NamedSource, readNamedSources } from './named-sources.ts';
 import { maxCounters, OwnCounters } from './own-counters.ts';
 import { PodRouters } from './pod-routers.ts';
+import { withEndedOutages } from './ended-outages.ts';
 import { withServedVisitors } from './refused-probes.ts';
 import type { Router, RouterFinder } from './router.ts';
 import { RouterReaders } from './router-readers.ts';
@@ -83,7 +84,9 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'policy' | 'handOver' | 'lastFindings' | 'isWatched' | 'probes' | 'registry'> & {
+type OwnNeeds = Needs<
+  'policy' | 'handOver' | 'lastFindings' | 'loggedIncidents' | 'isWatched' | 'probes' | 'registry'
+> & {
   readonly provideSuccesses: (successesOf: SuccessesOf) => void;
 };
 type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
@@ -101,7 +104,7 @@ export const requestsFeature: Feature<typeof settings, OwnNeeds> = {
     const hooks: RunningFeature = {
       findings: derived(requestFindings),
       graph: requestGraph,
-      review: withServedVisitors,
+      review: (findings, view) => withEndedOutages(withServedVisitors(findings, view), view, context),
       reviewStage: 'filter',
     };
     const { requests, requestsFrom } = context.settings;
