@@ -49,6 +49,8 @@ export class FakeNode {
   streamStatus = 101;
   /** Whether the node closes a connection instead of answering a second request on that connection. */
   closesReusedConnections = false;
+  /** Called with the path of each request, before the answer. */
+  onRequest: (path: string) => void = () => undefined;
   readonly #usedConnections = new WeakSet<Socket>();
   readonly #connections = new Set<Socket>();
   #server: https.Server | null = null;
@@ -64,6 +66,7 @@ export class FakeNode {
       { ...leaf, ca, requestCert: true, rejectUnauthorized: true },
       (request, response) => {
         this.requestedPaths.push(request.url ?? '');
+        this.onRequest(request.url ?? '');
         if (request.method === 'POST') this.idempotencyKeys.push(request.headers['idempotency-key']);
         if ('starling-health-check' in request.headers) this.healthCheckPaths.push(request.url ?? '');
         if (this.closesReusedConnections && this.#usedConnections.has(request.socket))

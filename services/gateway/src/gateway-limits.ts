@@ -28,9 +28,12 @@ export const gatewayLimits = {
    * Pages that selected the target and pages that show it by default have separate streams.
    */
   maxTargetStreams: 8,
-  /** Deadline for the headers of a response from a node. */
-  answerTimeoutMs: 5_000,
-  /** Timeout of a POST request. A test notification waits up to 10 s for a receiver. */
+  /**
+   * Deadline for the headers of a response from a node, and for its health check, so that a node that counts as reachable
+   * can answer. A busy node needs more than the 4.6 s for which it waits for silent machines. The web UI waits 8 s.
+   */
+  answerTimeoutMs: 7_000,
+  /** Timeout of a POST request. A node waits up to 8 s for its disk, and 10 s for the receiver of a test notification. */
   actionTimeoutMs: 12_000,
   /** Deadline for the complete response, which may wait for a slow browser. */
   maxAnswerMs: 60_000,
@@ -63,9 +66,8 @@ export const gatewayLimits = {
   checkTimeoutMs: 1_250,
   /** How often that node is contacted while no page is open, and the last request is at least this old. */
   idleCheckIntervalMs: 20_000,
-  /** If an answer is this late, the gateway tests whether the machine accepts connections. If so, the node gets `busyTimeoutMs`. */
+  /** If an answer is this late, the gateway tests whether the machine accepts connections. If so, the node gets `answerTimeoutMs`. */
   lateAnswerMs: 500,
-  busyTimeoutMs: 7_000,
   /** How much later than another node the shown one may answer when it is asked again, before that one takes its place. */
   secondAnswerMs: 250,
   /** How many others are asked at once in its place. */

@@ -16,7 +16,6 @@ import { type AskedNode, idempotencyKeyOf, readerHeader, readerKeyOf } from '@st
 import { wasNeverSent } from '@starling/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.ts';
-import { gatewayLimits } from './gateway-limits.ts';
 import type { PersonReader } from './people.ts';
 import { type Target, connectionErrorReason } from './target.ts';
 
@@ -115,8 +114,7 @@ async function ask(
   method: 'GET' | 'POST',
   headers: Readonly<Record<string, string>> = {},
 ): Promise<IncomingMessage> {
-  const timeoutMs = method === 'POST' ? gatewayLimits.actionTimeoutMs : undefined;
-  const answer: IncomingMessage = await target.request(path, method, timeoutMs, headers).catch((error: Error) => {
+  const answer: IncomingMessage = await target.request(path, method, undefined, headers).catch((error: Error) => {
     const reason = `${target.name}: ${connectionErrorReason(error)}`;
     if (method === 'GET' || wasNeverSent(error)) throw new ProblemError('node-unreachable', reason);
     throw new ProblemError('outcome-unknown', `${reason} It is unknown whether the change was made.`);

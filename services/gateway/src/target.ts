@@ -84,9 +84,9 @@ export class Target {
   /** Whether the node answers in time. A node on a busy machine gets more time than a machine that accepts no connection. */
   async check(): Promise<boolean> {
     const abandoned = new AbortController();
-    const { busyTimeoutMs } = gatewayLimits;
+    const { answerTimeoutMs } = gatewayLimits;
     // `request` updates the status.
-    const answered = this.request(paths.self, 'GET', busyTimeoutMs, healthCheckHeaders, abandoned.signal).then(
+    const answered = this.request(paths.self, 'GET', answerTimeoutMs, healthCheckHeaders, abandoned.signal).then(
       (answer) => {
         this.isCatchingUp = answer.headers[catchingUpHeader] !== undefined;
         answer.resume();
@@ -126,7 +126,7 @@ export class Target {
   async request(
     pathAndQuery: string,
     method: 'GET' | 'POST' = 'GET',
-    timeoutMs: number = gatewayLimits.answerTimeoutMs,
+    timeoutMs: number = method === 'POST' ? gatewayLimits.actionTimeoutMs : gatewayLimits.answerTimeoutMs,
     headers: Headers = {},
     signal?: AbortSignal,
   ): Promise<IncomingMessage> {

@@ -41,7 +41,7 @@ export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
   readonly removedMachines?: () => readonly RemovedMachine[];
 }
 
-/** Both rounds, with their waits for a turn, stay below the five seconds for which a gateway waits. */
+/** Both rounds, with their waits for a turn, stay well below the seven seconds for which a gateway waits. */
 const timeoutsMs = { first: 2_800, second: 1_400, both: 4_600 } as const;
 /** The waits for an early answer. The page "Metrics" asks for the list and then for a chart, and draws within a second. */
 const earlyDeadlinesMs = { list: 200, chart: 400 } as const;
