@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { seededRandom } from '@starling/gossip';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
 import { eventually } from '../../support/eventually.ts';
 import { connect, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.ts';
@@ -34,6 +34,29 @@ describe('QUIC', () => {
     }
     // One message and one acknowledgement in each direction. A sender without an acknowledgement would send two probes.
     expect(count(a, 'sent') + count(b, 'sent') - before).toBeLessThan(1.5 * 4 * rounds);
+  });
+
+  it.each(['sender', 'receiver'])('ends a connection after the number of streams that its %s allows', async (end) => {
+    const [sender, receiver] = [await openHonestEndpoint(), await openHonestEndpoint()];
+    // The dialler reads the limit first, and the accepting end second.
+    const limit = vi.spyOn(transportLimits, 'maxLifetimeStreams', 'get').mockReturnValueOnce(100 as never);
+    onTestFinished(() => limit.mockRestore());
+    const [dialler, accepter] = end === 'sender' ? [sender, receiver] : [receiver, sender];
+    const { out, in: incoming } = await connect(dialler, accepter);
+    const { connection } = end === 'sender' ? out : incoming;
+    const send = (count: number) => {
+      for (let i = 0; i < count; i++) sender.transport.send(connection, 'stream', Uint8Array.of(1));
+    };
+    send(80);
+    await eventually('the messages arrived', () => receiver.listener.messages.length === 80);
+    expect(dialler.listener.closed).toEqual([]);
+    send(40);
+    await eventually('both ends have closed', () => accepter.listener.closed.length > 0);
+    expect([...dialler.listener.closed, ...accepter.listener.closed]).toMatchObject([
+      { reason: 'the connection has carried its maximum number of messages', cause: null },
+      { reason: expect.stringContaining('closed by the other side'), cause: null },
+    ]);
+    await connect(dialler, accepter);
   });
 
   it('refuses a client without any certificate', async () => {

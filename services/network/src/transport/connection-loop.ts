@@ -135,6 +135,7 @@ export class ConnectionLoop {
 
   readonly #write = (after: 'receive' | 'send', connection: QuicConnection): void => {
     if (connection.phase === 'closed') return;
+    if (connection.hasTooManyStreams) this.close(connection, transportCloseCodes.expired, closeReasons.tooManyStreams);
     if (after === 'receive' && connection.canDelayAcknowledgement && !connection.hasQueued)
       return this.#removeOrReschedule(connection);
     if (connection.phase === 'open') connection.write();

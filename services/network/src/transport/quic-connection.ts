@@ -51,6 +51,8 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   readonly #datagrams: Uint8Array[] = [];
   readonly #messages: Uint8Array[] = [];
   readonly #assembly = new StreamAssembly(limits.maxMessageBytes);
+  /** The spread keeps the connections of a relay from ending together. */
+  readonly #maxStreams = transportLimits.maxLifetimeStreams * (0.9 + Math.random() * 0.2);
   #outgoing: OutgoingStream | null = null;
   #nextStream: number;
   #newestReadStream: number;
@@ -82,6 +84,11 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
 
   get hasQueued(): boolean {
     return this.#datagrams.length > 0 || this.#messages.length > 0 || this.#outgoing !== null || this.echo.isDue;
+  }
+
+  /** The ids of one end's streams rise by four, so the newest ids tell how many streams there have been. */
+  get hasTooManyStreams(): boolean {
+    return (this.#nextStream + this.#newestReadStream) / 4 > this.#maxStreams;
   }
 
   readLink(): LinkReading {

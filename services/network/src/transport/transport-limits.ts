@@ -39,6 +39,11 @@ export const transportLimits = {
   shutdownMs: 300,
   /** A connection is closed at this age, plus or minus a tenth, so that certificates are verified again. */
   maxAgeMs: 12 * 3_600_000,
+  /**
+   * A QUIC connection is closed after this many streams in both directions, plus or minus a tenth. The library keeps the
+   * id of every finished stream, in a hash table that has grown to 2.4 MB by then.
+   */
+  maxLifetimeStreams: 200_000,
   /** What a connection may receive before its peer is authenticated. */
   handshakeBytes: 10_000,
   handshakePackets: 9,

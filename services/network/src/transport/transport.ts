@@ -130,6 +130,7 @@ export const closeReasons = {
   oversized: 'a message is too long',
   untrusted: 'its certificate is no longer trusted here',
   expired: 'the certificate has expired, or the connection has reached its maximum age',
+  tooManyStreams: 'the connection has carried its maximum number of messages',
   wasSuspended: 'this process was suspended for longer than its peers wait',
 } as const;
 
