@@ -410,6 +410,12 @@ const table = {
     text: 'its backend has only single endpoints, such as a webhook, so a request could start a job',
     remedy: 'If a request does no harm, name the path in `STARLING_ENTRANCE_PATHS`.',
   },
+  'site-further-path': {
+    class: 'obstacle',
+    text: 'a host requests only the front page by itself, because a request to another path could start a job',
+    remedy:
+      'If a request does no harm, add `NAME=PATH` to `STARLING_ENTRANCE_PATHS`, as in `shop.example/api/=/api/`. `NAME=off` leaves the path out.',
+  },
   'site-behind-router': {
     class: 'accepted',
     text: 'visitors reach it through another site of this machine, which is requested instead',

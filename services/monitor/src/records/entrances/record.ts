@@ -56,6 +56,7 @@ const unwatchedReasons = [
   'expired',
   'error-from-start',
   'expired-from-start',
+  'further-path',
 ] as const;
 
 export type UnwatchedReason = (typeof unwatchedReasons)[number];

@@ -77,6 +77,7 @@ export function containerSites(
   const { unit, webPorts, routingLabels, startsOnDemand } = container;
   const service = serviceNameOf(unit).replace('/', '-');
   const choice = choiceOf(routingLabels[entranceLabel]);
+  const isChosen = choice.path !== undefined;
   const obstacle = choice.reason ?? (startsOnDemand ? 'sleeping' : undefined);
   const unwatched: UnwatchedSite[] = [];
   const skip = (name: string, reason: UnwatchedReason): [] => {
@@ -87,7 +88,7 @@ export function containerSites(
     const declaration = portDeclaration(service, port, hasTls, choice.path);
     if (obstacle !== undefined) return skip(declaration.name, obstacle);
     // Another program or container may have the same port at another address of the machine.
-    return { ...declaration, declaredBy: unit, ...(address !== null && { addresses: [address] }) };
+    return { ...declaration, declaredBy: unit, isChosen, ...(address !== null && { addresses: [address] }) };
   });
   const sites = [...traefikSites(routingLabels), ...caddySites(routingLabels)];
   const keyOf = (site: LabelledSite): string => `${site.host} ${choice.path === undefined ? site.service : ''}`;
@@ -102,7 +103,6 @@ export function containerSites(
     if (obstacle !== undefined) return skip(name, obstacle);
     if (host !== '' && hostName === null) return skip(name, 'bad-name');
     if ((ports.http ?? ports.https) === undefined) return skip(name, 'no-router');
-    const isChosen = choice.path !== undefined;
     const clients = middlewares.map((middleware) => allowLists.get(middleware)).find(Boolean);
     // The engine may hide the address of a client from the router, so no address is certain to be admitted.
     const access = clients && { access: [{ path: '/', rules: [unknownRefusal, ...admitOnly(clients)] }] };

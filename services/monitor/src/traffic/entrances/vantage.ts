@@ -26,12 +26,14 @@ export function placeRequests(drafts: readonly LocalDeclaration[], ownAddresses:
   return { declarations, unwatched };
 }
 
-/** A path that only the machine itself may call can start a job, such as a deployment. */
+/**
+ * A request from the machine itself passes access rules that Starling cannot read, and may start a job such as a
+ * deployment. So a host requests another path than `/` only if the owner has chosen that path.
+ */
 function obstacleOf(draft: LocalDeclaration, ownAddresses: readonly string[]): UnwatchedReason | undefined {
-  const { access = [], path, sockets, isChosen } = draft;
+  const { access = [], path, isChosen } = draft;
   if (isLocalOnly(rulesFor(access, path), ownAddresses)) return path === '/' ? 'local-site' : 'local-path';
-  // A tunnel or another router may lead visitors to a server on the loopback address, so its front page is requested.
-  return path !== '/' && isChosen !== true && sockets?.addresses.every(isLoopback) === true ? 'local-path' : undefined;
+  return path === '/' || isChosen === true ? undefined : 'further-path';
 }
 
 function placed(draft: LocalDeclaration, ownAddresses: readonly string[]): Declaration {

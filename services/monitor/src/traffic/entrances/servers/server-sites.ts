@@ -86,7 +86,6 @@ export function serverSites(server: WebServer, surroundings: ServerSurroundings)
           ...portDeclaration(machine, port, hasTls, path),
           access: block.access ?? [],
           sockets: socketsOf(block.listens, port),
-          mayChangeStatus: block.routes.some((route) => route.path === path && path !== '/'),
         })),
       );
     }
@@ -154,26 +153,17 @@ function declarationsOf(
     otherHostNames: block.names.filter((other) => requestHostOf(other) === other),
     access: block.access ?? [],
   };
-  return [
-    ...paths.map((path) => ({
-      ...common,
-      name: entranceNameOf(name, path),
-      path,
-      ...(path === '/' && { furtherNames }),
-    })),
-    // An application below an alias has a front page of its own.
-    ...applicationsOf(block.aliases ?? []).map((path) => ({
-      ...common,
-      name: entranceNameOf(name, path),
-      path,
-      isChosen: true,
-    })),
-  ];
+  return [...paths, ...applicationsOf(block.aliases ?? [])].map((path) => ({
+    ...common,
+    name: entranceNameOf(name, path),
+    path,
+    ...(path === '/' && { furtherNames }),
+  }));
 }
 
 /**
- * Returns the front page, and the shortest path to each backend that a visit of the front page does not reach. A backend without
- * a path that may be requested is listed as not watched.
+ * Returns the front page, and the shortest path to each backend that a visit of the front page does not reach. The owner is
+ * offered these paths (vantage.ts). A backend without such a path is listed as not watched.
  */
 function pathsOf(site: string, block: ServerSite, ownAddresses: readonly string[], skip: Skip): string[] {
   const { frontRedirect, access = [] } = block;
