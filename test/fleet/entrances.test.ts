@@ -4,6 +4,7 @@ import { votesKind } from '../../services/monitor/src/traffic/checks/record.ts';
 import { Driver } from '../../services/network/src/driver/driver.ts';
 import { MadeUpCluster } from './rig/cluster.ts';
 import { RecordedEngine } from './rig/docker.ts';
+import { runCommand } from './rig/command-line.ts';
 import { Fleet } from './rig/fleet.ts';
 import { controller } from './rig/ingress.ts';
 import { application, nginx, redis } from './rig/layouts.ts';
@@ -262,15 +263,24 @@ describe('on hosts', () => {
     await expectTexts(fleet, '8m');
   });
 
-  it('an application that Apache serves below a path is an entrance', async () => {
+  it.each([
+    ['', ['/'], ['web-1:80/mediawiki/']],
+    ['web-1:80/mediawiki/=/mediawiki/', ['/', '/mediawiki/'], []],
+  ])('with the chosen paths "%s", a host requests %j, and doctor offers %j', async (chosen, requested, offered) => {
     const prepare = ({ files }: Machine): void => {
       files.write('/etc/apache2/apache2.conf', 'Listen 80\nIncludeOptional conf-enabled/*.conf\n');
       files.write('/etc/apache2/conf-enabled/mediawiki.conf', 'Alias /mediawiki /var/lib/mediawiki\n');
       files.write('/var/lib/mediawiki/index.php', '<?php\n');
     };
     const machines = [{ name: 'web-1', services: [{ name: 'apache2', uid: 33, ports: [80] }], prepare }];
-    const fleet = await Fleet.start({ machines, settings: notifying, warmUp: '1m' });
-    expect(new Set(fleet.probes.map(({ request }) => request.target.path))).toEqual(new Set(['/', '/mediawiki/']));
+    const fleet = await Fleet.start({
+      machines,
+      settings: { ...notifying, STARLING_ENTRANCE_PATHS: chosen },
+      warmUp: '1m',
+    });
+    expect(new Set(fleet.probes.map(({ request }) => request.target.path))).toEqual(new Set(requested));
+    const { output } = await runCommand(fleet.machine('web-1'), ['doctor']);
+    expect(output.match(/web-1:80\/mediawiki\//g) ?? []).toEqual(offered);
   });
 
   it('a host that has once run without probes tells of a failing site by default', async () => {

@@ -83,13 +83,14 @@ it('a refused front page and a wildcard host are outages of their own, which no 
   expect(await textAfter(fleet, '3m'), fleet.describe()).toMatch(/Resolved: crash\/web/);
 });
 
-it('on a host, each site is requested by its name through its redirect, and a new status of another path is one warning', async () => {
+it('on a host, each site is requested by its name through its redirect, and no other path is requested', async () => {
   const statuses = new Map([
     ['/', 302],
     ['/app/', 200],
-    ['/api/', 200],
   ]);
+  const requested = new Set<string>();
   const answerOf = ({ headers, target }: ProbeRequest): ServiceProbeResult => {
+    requested.add(target.path);
     const status = headers?.['host'] === 'shop.example' ? (statuses.get(target.path) ?? 404) : 200;
     return {
       outcome: status < 500 ? 'passed' : 'wrong-status',
@@ -100,7 +101,7 @@ it('on a host, each site is requested by its name through its redirect, and a ne
     };
   };
   const prepare = ({ files, node }: Machine): void => {
-    const shop = 'server_name shop.example; location /api/ { proxy_pass http://127.0.0.1:9000; }';
+    const shop = 'server_name shop.example; location /cron/send-invoices { proxy_pass http://127.0.0.1:9000; }';
     files.write('/etc/nginx/nginx.conf', `http { server { listen 80 default_server; } server { ${shop} } }`);
     node.adapt = (base) => ({ ...base, probes: { ...base.probes, probe: async (request) => answerOf(request) } });
   };
@@ -109,14 +110,34 @@ it('on a host, each site is requested by its name through its redirect, and a ne
     settings,
     warmUp: '3m',
   });
-  expect((await fleet.api('listChecks')).unwatched?.sites).toMatchObject([{ name: 'web-1:80', machine: 'web-1' }]);
-  statuses.set('/api/', 403);
-  expect(await textAfter(fleet, '3m')).toMatch(/^Warning: the site shop\.example\/api\/ .*answers differently.*403/s);
+  expect((await fleet.api('listChecks')).unwatched?.sites).toMatchObject([
+    { name: 'web-1:80', machine: 'web-1' },
+    { name: 'shop.example/cron/send-invoices' },
+  ]);
+  expect(requested).toEqual(new Set(['/', '/app/']));
+  statuses.set('/app/', 500);
+  expect(await textAfter(fleet, '3m')).toMatch(/^Critical: the site shop\.example (?:on web-1 )?is down.*500/s);
+});
+
+it('a new status of port 80 beside port 443 is one warning', async () => {
+  let plainStatus = 200;
+  const probe = async ({ target }: ProbeRequest): Promise<ServiceProbeResult> => {
+    const status = target.port === 80 ? plainStatus : 200;
+    return { outcome: 'passed', status, durationMs: 1, certificate: null };
+  };
+  const prepare = ({ node }: Machine): void => {
+    node.adapt = (base) => ({ ...base, probes: { ...base.probes, probe } });
+  };
+  const fleet = await Fleet.start({
+    machines: [{ name: 'web-1', isSender: true, services: [{ name: 'haproxy', uid: 33, ports: [80, 443] }], prepare }],
+    settings,
+    warmUp: '3m',
+  });
+  plainStatus = 403;
+  expect(await textAfter(fleet, '3m')).toMatch(/^Warning: the site web-1:80 .*answers differently.*403/s);
   fleet.machine('web-1').node.restart();
   expect(await textAfter(fleet, '25m'), fleet.describe()).toBe('');
   expect(await textAfter(fleet, '10m'), fleet.describe()).toMatch(/^Resolved(?!.*Critical)/s);
-  statuses.set('/app/', 500);
-  expect(await textAfter(fleet, '3m')).toMatch(/^Critical: the site shop\.example (?:on web-1 )?is down.*500/s);
 });
 
 it('a web container that is removed from its running project is one warning', async () => {

@@ -24,7 +24,6 @@ import { serviceNameOf } from '../../machine/unit-names.ts';
 import { type choiceSettings, withChosenPaths, withoutLeftOut } from './choices.ts';
 import { ContainerEntrances } from './container-entrances.ts';
 import { type LocalDeclaration, type LocalSites, portDeclaration } from './containers.ts';
-import { withFrontPages } from './names.ts';
 import { Aliases } from './servers/aliases.ts';
 import { type ServerSites, serverSites, withoutInnerSites } from './servers/server-sites.ts';
 import { type WebServer, webServerNames, WebServers } from './servers/web-servers.ts';
@@ -131,7 +130,7 @@ export class MachineEntrances implements EntranceSource {
       .slice(maxMachineEntrances)
       .map(({ name, declaredBy }): UnwatchedSite => ({ name, declaredBy, reason: 'limit' }));
     let room = maxMachineVariants;
-    const declarations = withFrontPages(all.slice(0, maxMachineEntrances)).map((declaration): Declaration => {
+    const declarations = all.slice(0, maxMachineEntrances).map((declaration): Declaration => {
       const { variants, declaredBy } = declaration;
       if (variants === undefined) return declaration;
       const kept = variants.slice(0, room);

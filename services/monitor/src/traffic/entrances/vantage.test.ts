@@ -55,7 +55,7 @@ describe('access rules', () => {
     [nginx(job('allow 10.0.0.5; allow 198.51.100.7; deny all;')), localJob],
     [nginx(job('if ($remote_addr != $server_addr) { return 403; }')), localJob],
     [nginx(job('satisfy any; allow 10.0.0.5; deny all; auth_basic jobs;')), localJob],
-    [nginx(`allow 10.0.0.0/8; deny all; ${job('')}`), [lan, 'a.example/deploy at 10.0.0.5']],
+    [nginx(`allow 10.0.0.0/8; deny all; ${job('')}`), [lan, 'a.example/deploy: further-path']],
     [nginx('satisfy any; allow 127.0.0.1; deny all; auth_basic staff;'), [refused]],
     [nginx('satisfy any; allow 127.0.0.1; deny all; auth_basic off;'), ['a.example: local-site']],
     [nginx('server_name 203.0.113.5 [2001:db8::5];'), [open]],
@@ -63,7 +63,7 @@ describe('access rules', () => {
       nginx(`location /deploy { allow 127.0.0.0/8; deny all; ${job('').replace('deploy', 'deploy/x')} }`),
       [open, 'a.example/deploy/x: local-path'],
     ],
-    [nginx(`listen 127.0.0.1:80; ${job('')}`), ['a.example at 127.0.0.1', 'a.example/deploy: local-path']],
+    [nginx(`listen 127.0.0.1:80; ${job('')}`), ['a.example at 127.0.0.1', 'a.example/deploy: further-path']],
   ])('nginx with %j gives %j', async (text, expected) => {
     expect(await requestsOfServer('nginx', text)).toEqual(expected);
   });
@@ -146,12 +146,14 @@ describe("the owner's choices", () => {
   const locations = `location /api/ { proxy_pass http://api; } location = /hook { proxy_pass http://hook; } ${job('allow ::1; deny all;')}`;
   const text = nginx(`server_name www.a.example; ${locations}`);
   const gaps = ['a.example/hook: endpoint', 'a.example/deploy: local-path'];
+  const offered = 'a.example/api/: further-path';
 
   it.each<[Record<string, string>, string[]]>([
-    [{}, ['a.example', 'www.a.example', 'a.example/api/', ...gaps]],
-    [{ 'a.example': '/up' }, ['a.example/up', 'www.a.example/up', 'a.example/api/', ...gaps]],
-    [{ 'a.example/hook': '/hook' }, ['a.example', 'www.a.example', 'a.example/api/', 'a.example/hook', gaps[1]!]],
-    [{ 'a.example/deploy': '/deploy' }, ['a.example', 'www.a.example', 'a.example/api/', ...gaps]],
+    [{}, ['a.example', 'www.a.example', ...gaps, offered]],
+    [{ 'a.example/api/': '/api/' }, ['a.example', 'www.a.example', 'a.example/api/', ...gaps]],
+    [{ 'a.example': '/up' }, ['a.example/up', 'www.a.example/up', ...gaps, offered]],
+    [{ 'a.example/hook': '/hook' }, ['a.example', 'www.a.example', 'a.example/hook', gaps[1]!, offered]],
+    [{ 'a.example/deploy': '/deploy' }, ['a.example', 'www.a.example', gaps[0]!, offered, gaps[1]!]],
     [
       { 'a.example/api/': 'off', 'www.a.example': 'off' },
       ['a.example', ...gaps, 'www.a.example: left-out', 'a.example/api/: left-out'],
@@ -160,7 +162,7 @@ describe("the owner's choices", () => {
       { 'a.example': 'off', 'typo.example': 'off' },
       [
         'typo.example: unknown-choice',
-        ...['', '/api/', '/hook', '/deploy'].map((path) => `a.example${path}: left-out`),
+        ...['', '/hook', '/deploy', '/api/'].map((path) => `a.example${path}: left-out`),
       ],
     ],
   ])('%j gives %j', async (entrancePaths, expected) => {

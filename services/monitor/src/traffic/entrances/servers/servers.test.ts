@@ -35,12 +35,17 @@ describe('nginx', () => {
           pass('= /hook', 9_001) +
           'location /i { internal; proxy_pass http://i; }',
       ),
-      ['shop.example 80', 'shop.example/api/ 80', 'shop.example/hook: endpoint'],
+      ['shop.example 80', 'shop.example/hook: endpoint', 'shop.example/api/: further-path'],
     ],
     [
       'a second backend behind a regular expression',
       shop(pass('~ ^/api/', 9_000) + pass('~ ^/deploy$', 9_001) + pass('~ \\.js$', 9_002) + pass('~ ^/v[0-9]/', 9_003)),
-      ['shop.example 80', 'shop.example/api/ 80', 'shop.example/deploy: endpoint', 'shop.example/v*: pattern'],
+      [
+        'shop.example 80',
+        'shop.example/deploy: endpoint',
+        'shop.example/v*: pattern',
+        'shop.example/api/: further-path',
+      ],
     ],
     [
       'backends in variables',
@@ -49,7 +54,7 @@ describe('nginx', () => {
           .map((app) => `location /${app}/ { set $app ${app}; set $url $scheme://$app:80; proxy_pass $url; }`)
           .join('') + 'location ~ (/tv)?/api { set $app tv; proxy_pass $scheme://${app}:80; }',
       ),
-      ['shop.example 80', 'shop.example/tv/ 80', 'shop.example/books/ 80'],
+      ['shop.example 80', 'shop.example/tv/: further-path', 'shop.example/books/: further-path'],
     ],
     ['a pattern beside a name', 'server { server_name a.example ~^b.+$; }', ['a.example 80', '~^b.+$: bad-name']],
     [
@@ -233,9 +238,9 @@ describe('Apache', () => {
       host(
         'ServerName a.example\nProxyPass /static !\nProxyPass /cron http://app/cron\nProxyPass / http://app/\n<Location "/api">\nProxyPass http://api/\n</Location>',
       ),
-      ['a.example 80', 'a.example/api 80'],
+      ['a.example 80', 'a.example/api: further-path'],
     ],
-    [host('ServerName a.example\n  Alias /wiki /srv/app'), ['a.example 80', 'a.example/wiki/ 80']],
+    [host('ServerName a.example\n  Alias /wiki /srv/app'), ['a.example 80', 'a.example/wiki/: further-path']],
     [
       `<Macro Site $name>\n${host('ServerName $name')}</Macro>\nUse Site a.example`,
       ['web-1:80 80', 'further sites of apache2: unreadable'],
@@ -249,12 +254,15 @@ describe('Apache', () => {
           'RewriteCond %{HTTP:Upgrade} websocket\nRewriteRule ^/live/(.*) ws://live/$1 [P]\n' +
           'ProxyPassMatch ^/(.*\\.php)$ fcgi://php/$1\nRewriteRule ^/old http://other.example/ [R]',
       ),
-      ['a.example 80', 'a.example/api/ 80', 'a.example/chat/ 80', 'a.example/live/*: conditions'],
+      ['a.example 80', 'a.example/live/*: conditions', 'a.example/api/: further-path', 'a.example/chat/: further-path'],
     ],
-    ['Alias /mediawiki /srv/app\n\n<Directory /srv/app/>\n</Directory>', ['web-1:80 80', 'web-1:80/mediawiki/ 80']],
-    ['alias "/wiki/" "/srv/app"\r\nAlias /Wiki /srv/app\r\n', ['web-1:80 80', 'web-1:80/wiki/ 80']],
-    ['<IfModule mod_alias.c>\n\tAlias /wiki /srv/app\n</IfModule>', ['web-1:80 80', 'web-1:80/wiki/ 80']],
-    ["\uFEFFAlias '/wiki' \\\r\n  '/srv/app'", ['web-1:80 80', 'web-1:80/wiki/ 80']],
+    [
+      'Alias /mediawiki /srv/app\n\n<Directory /srv/app/>\n</Directory>',
+      ['web-1:80 80', 'web-1:80/mediawiki/: further-path'],
+    ],
+    ['alias "/wiki/" "/srv/app"\r\nAlias /Wiki /srv/app\r\n', ['web-1:80 80', 'web-1:80/wiki/: further-path']],
+    ['<IfModule mod_alias.c>\n\tAlias /wiki /srv/app\n</IfModule>', ['web-1:80 80', 'web-1:80/wiki/: further-path']],
+    ["\uFEFFAlias '/wiki' \\\r\n  '/srv/app'", ['web-1:80 80', 'web-1:80/wiki/: further-path']],
     [
       'Alias /javascript /usr/share/javascript/\n#Alias /wiki /srv/app\nAlias //other.example/ /srv/app',
       ['web-1:80 80'],
@@ -282,7 +290,7 @@ describe('Apache', () => {
     const { scan } = openMachineEntrances({ files, ports: { 80: 'apache2' } });
     await scan();
     files['/srv/app/index.php'] = '';
-    expect(await scan()).toContain('web-1:80/wiki/ 80');
+    expect(await scan()).toContain('web-1:80/wiki/: further-path');
     files['/etc/apache2/conf-enabled/a.conf'] = '';
     expect(await scan()).toEqual(['web-1:80 80']);
   });
@@ -293,7 +301,7 @@ describe('Caddy', () => {
     ['{\n  admin off\n}\nshop.example, www.shop.example {\n  reverse_proxy app:8000\n}\n', ['shop.example tls:443']],
     [
       '# one site\r\nshop.example\r\nreverse_proxy app:8000\r\nreverse_proxy /api/* api:9000\r\n',
-      ['shop.example tls:443', 'shop.example/api/ tls:443'],
+      ['shop.example tls:443', 'shop.example/api/: further-path'],
     ],
     [
       ':80 {\n\troot * /usr/share/caddy\n\tfile_server\n}\nhttp://a.example,\nb.example:8443 {\n}\n:443 {\n abort\n}',
@@ -301,21 +309,21 @@ describe('Caddy', () => {
     ],
     [
       '(app) {\n  handle_path /{args[0]}/* {\n    reverse_proxy {args[0]}:80\n  }\n}\nimport sites/*\n',
-      ['wiki.example tls:443', 'wiki.example/docs/ tls:443'],
+      ['wiki.example tls:443', 'wiki.example/docs/: further-path'],
     ],
     [
       'a.example {\n  @api path /api /api/*\n  reverse_proxy @api api:80\n  reverse_proxy /deploy hooks:9000\n}\n',
-      ['a.example tls:443', 'a.example/api/ tls:443', 'a.example/deploy: endpoint'],
+      ['a.example tls:443', 'a.example/deploy: endpoint', 'a.example/api/: further-path'],
     ],
     [
       '*.example {\n route {\n  @api {\n   host api.example\n   path /v1/*\n  }\n  reverse_proxy @api api:80\n' +
         '  @bot {\n   host bot.example\n   method POST\n  }\n  reverse_proxy @bot bot:80\n }\n}\n',
       [
         'api.example tls:443',
-        'api.example/v1/ tls:443',
         'bot.example tls:443',
         '*.example tls:443',
         'bot.example/*: conditions',
+        'api.example/v1/: further-path',
       ],
     ],
     [
