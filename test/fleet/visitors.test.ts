@@ -111,8 +111,8 @@ it('on a host, each site is requested by its name through its redirect, and no o
     warmUp: '3m',
   });
   expect((await fleet.api('listChecks')).unwatched?.sites).toMatchObject([
-    { name: 'web-1:80', machine: 'web-1' },
     { name: 'shop.example/cron/send-invoices' },
+    { name: 'web-1:80', machine: 'web-1' },
   ]);
   expect(requested).toEqual(new Set(['/', '/app/']));
   statuses.set('/app/', 500);

@@ -85,7 +85,7 @@ describe('access rules', () => {
     ].map((section): [string, string[]] => [`ProxyPass /deploy http://jobs/\n${section}`, localJob]),
     [
       'ProxyPass /api http://api/\n<LocationMatch "^/api/v[0-9]/admin">\nRequire local\n</LocationMatch>',
-      [open, open.replace(' at', '/api at')],
+      [open, 'a.example/api: further-path'],
     ],
   ])('Apache with %j gives %j', async (body, expected) => {
     const site = `<VirtualHost *:80>\nServerName a.example\nDocumentRoot /srv/a\n${body}\n</VirtualHost>`;
