@@ -126,7 +126,8 @@ export class ConditionMonitor {
     const failedSources = new Set(
       failed.map(({ metric: { attributes } }) => `${attributes['kind']} ${attributes['source']}`),
     );
-    const context = { now, isComplete, failedSources, budget: new PairBudget() };
+    const hasRepeatedIds = (name: string): boolean => index.hasRepeatedIds(name);
+    const context = { now, isComplete, failedSources, hasRepeatedIds, budget: new PairBudget() };
     const admitted = this.rules.flatMap((watched) => {
       const candidates = index.candidates(watched.rule.metric, watched.rule.where);
       watched.admit(candidates, context);

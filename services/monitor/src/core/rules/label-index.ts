@@ -1,5 +1,6 @@
 /** Finds the series that a rule may select, so that the work of a rule grows with its own series and not with all. */
 import { groupBy, replicaLabel, withoutTag } from '@starling/contract';
+import { metricId } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature';
 import { selectingValuesOf } from '@starling/telemetry/records';
 import type { AttributeFilter } from './rules.ts';
@@ -17,9 +18,17 @@ interface Postings {
 export class LabelIndex {
   readonly #byName: ReadonlyMap<string, readonly Reading[]>;
   readonly #postings = new Map<string, Postings>();
+  readonly #hasRepeatedIds = new Map<string, boolean>();
 
   constructor(readings: readonly Reading[]) {
     this.#byName = groupBy(readings, ({ metric }) => metric.name);
+  }
+
+  hasRepeatedIds(name: string): boolean {
+    return this.#hasRepeatedIds.getOrInsertComputed(name, () => {
+      const readings = this.#byName.get(name) ?? [];
+      return new Set(readings.map(({ metric }) => metricId(metric))).size < readings.length;
+    });
   }
 
   /** Returns all readings of the metric that fit the filter, and perhaps others, in the order of the measurement. */

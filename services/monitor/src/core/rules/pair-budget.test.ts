@@ -90,3 +90,13 @@ it('when more series fire than the budget can track, every rule still alerts, an
   );
   expect(trackedBy(monitor)).toBe(tracked);
 });
+
+it('an untracked series follows only its first reading, and is missed when it vanishes', () => {
+  const monitor = new ConditionMonitor({ deep });
+  const readings = depths(() => 0).slice(0, 2);
+  const begunAt = (seconds: number, given: Reading[]) => monitor.update(given, true, at(seconds))?.begun ?? [];
+  begunAt(0, readings);
+  expect(begunAt(10, [...readings, ...depths(() => 9).slice(0, 1)])).toEqual([]);
+  begunAt(20, readings.slice(1));
+  expect(begunAt(40, readings.slice(1))).toMatchObject([{ id: 'no-data:deep', metric: 'depth{queue="q0"}' }]);
+});

@@ -212,11 +212,17 @@ export class WatchedRule {
     this.#renamed.clear();
     if (context.isComplete) this.leftOutCount = 0;
     const readings = new Map<string, Reading>();
-    this.#judge(this.#rule, (name) => readingsForRule(this.#rule, readingsOf(name)), readings, context);
+    const own = readingsForRule(this.#rule, readingsOf(this.#rule.metric));
+    // Of several readings with one id only the first counts, which the shortcut cannot tell.
+    const others = context.hasRepeatedIds(this.#rule.metric) ? own : own.filter((reading) => !this.#staysGood(reading));
+    this.#judge(this.#rule, () => others, readings, context);
     if (fallback !== undefined && !this.#hasOwnSeries) this.#judge(fallback, readingsOf, readings, context);
     this.#shareStarts();
     if (!context.isComplete) return;
-    this.#trackVanished(readings, context);
+    const presentCount =
+      own.length - others.length + [...readings.keys()].filter((id) => this.#untracked.has(id)).length;
+    if (presentCount < this.#untracked.size)
+      this.#trackVanished(new Set(own.map(({ metric }) => metricId(metric))), context);
     this.#findGaps(readings, context);
     const isFaulty = ({ judgement: { rule, metric }, identity }: WatchedSeries): boolean =>
       !isAlwaysTracked(rule, { metric, identity });
@@ -285,6 +291,15 @@ export class WatchedRule {
     }
   }
 
+  /** The shortcut for most pairs: takes a good value of an untracked series, and returns false for any other reading. */
+  #staysGood(reading: Reading): boolean {
+    if (needsTracking(this.#rule, reading)) return false;
+    const id = metricId(reading.metric);
+    if (!this.#untracked.has(id)) return false;
+    this.#untracked.set(id, reading);
+    return true;
+  }
+
   /** Returns true if the series needs no state, or if the budget has no room for its state. Drops a needless state. */
   #staysUntracked(id: string, reading: Reading, context: UpdateContext): boolean {
     const tracked = this.#series.get(id);
@@ -336,9 +351,9 @@ export class WatchedRule {
   }
 
   /** Tracks the untracked series that a complete measurement lacks, so that they can be reported as missing. */
-  #trackVanished(readings: ReadonlyMap<string, Reading>, context: UpdateContext): void {
+  #trackVanished(presentIds: ReadonlySet<string>, context: UpdateContext): void {
     for (const id of this.#untracked.keys()) {
-      if (readings.has(id)) continue;
+      if (presentIds.has(id)) continue;
       if (this.#rule.expectsValues === true && this.#takeRoom(context)) this.#track(id);
       else this.#untracked.delete(id);
     }
@@ -440,6 +455,8 @@ export interface UpdateContext {
   /** True if this measurement covers all metrics of the machine, so that an absent series is really missing. */
   readonly isComplete: boolean;
   readonly budget: PairBudget;
+  /** Returns true if two readings of the metric with this name have one id. */
+  readonly hasRepeatedIds: (name: string) => boolean;
   /** The metric sources, such as exporters, that cannot be read at present, named as in `Reading.sources`. */
   readonly failedSources: ReadonlySet<string>;
 }
