@@ -38,6 +38,11 @@ export function serviceLabelsOf(member: ServiceMember): Labels {
   return isProgram(member) ? labelsOfReplica(replicaOfProgram(member)) : {};
 }
 
+/** Returns the labels of a series in the charts. As in Prometheus, the series' own label `service` gets a prefix. */
+export function labelsInService({ service: own, ...others }: Labels, service: string): Labels {
+  return { ...others, ...(own !== undefined && { exported_service: own }), service };
+}
+
 /**
  * Returns the pod of a program as `namespace/name`, or undefined for any other member. The chart admits only the certificate
  * `program/NAMESPACE.POD` of a pod's own namespace, so a program cannot claim another namespace.

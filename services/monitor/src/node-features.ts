@@ -116,10 +116,10 @@ async function connect(
   const { policy, noteLapse } = await start.policy();
   evaluator.consult({ policy, removalOf: node.removalOf });
   const { storedSeries } = await start.series({ customMetrics: () => policy()?.history });
-  const { rule } = await start.conditions({ policy, storedSeries, explanations, nodesWithout });
+  const { rule, adoptedPrograms } = await start.conditions({ policy, storedSeries, explanations, nodesWithout });
   evaluator.consult({ rule });
 
-  await start.appMetrics({ probes });
+  await start.appMetrics({ probes, adoptedPrograms });
   await start.changes({ policy, rule, graph, lastFindings });
   await start.chartGaps();
   const { checks, checkResults, siteTimeline, provideSuccesses } = await start.checks({

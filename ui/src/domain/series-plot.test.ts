@@ -95,15 +95,17 @@ it('the chart of a machine asks once for each metric, and finds each of its line
   ]);
 });
 
-it("a program's chart finds its line, although the storing node has added the program's name", () => {
+it("a program's chart finds its line, although the storing node has added the service, but a replica takes no line", () => {
   const definitions = new Map([['jobs', metricOf('jobs', { attributes: { queue: 'mail' } })]]);
   const chart = chartsOf(definitions).find(({ title }) => title === 'Jobs')!;
-  const lines = [{ name: 'queue=mail, starling.program=shop', series: 1, values: [7] }];
+  const lines = [{ name: 'queue=mail, service=shop', series: 1, values: [7] }];
   const answer = datedSeries({ ...response, metric: { ...response.metric, name: 'jobs' }, lines }, period, period.toMs);
   const shop = { name: 'shop', labels: { 'starling.mode': 'library' } };
   expect(seriesOfChart(chart, definitions, [answer], shop)).toEqual([
     ['jobs', { fromMs, stepMs: 60_000, values: [7] }],
   ]);
+  const replica = { name: 'shop-1', labels: { ...shop.labels, service: 'shop' } };
+  expect(seriesOfChart(chart, definitions, [answer], replica)).toEqual([]);
 });
 
 it('a chart that would be mostly empty begins at its first value', () => {

@@ -4,10 +4,12 @@ import {
   includesTime,
   isProgram,
   isRatio,
+  labelsInService,
   type MetricInfo,
-  type NodeStatus,
   printable,
+  replicaOfProgram,
   type SeriesResponse,
+  type ServiceMember,
   titledLines,
 } from '@starling/contract';
 import type { PlotBand, PlotContent, PlotLine, PlotTick } from './chart-content.ts';
@@ -201,15 +203,17 @@ export function seriesOfChart(
   { lines }: Chart,
   definitions: ReadonlyMap<string, MetricInfo>,
   answers: readonly DatedSeries[],
-  member?: Pick<NodeStatus, 'name' | 'labels'>,
+  member?: ServiceMember,
 ): [string, Series][] {
-  // The node that stores the series of a program adds the program's name as a label.
-  const added = member !== undefined && isProgram(member) ? { 'starling.program': member.name } : {};
+  const service = member !== undefined && isProgram(member) ? replicaOfProgram(member).service : undefined;
+  // The past of a replica is stored with its service, under a number that other replicas have had too.
+  if (service !== undefined && service !== member?.name) return [];
+  const labelsOf = ({ attributes }: MetricInfo): MetricInfo['attributes'] =>
+    service === undefined ? attributes : labelsInService(attributes, service);
   return lines.flatMap(({ metric: id }): [string, Series][] => {
     const info = definitions.get(id);
     const answer = answers.find(({ response }) => response.metric.name === info?.name);
-    const line =
-      info && answer?.response.lines.find(({ name }) => name === encodeLineName({ ...info.attributes, ...added }));
+    const line = info && answer?.response.lines.find(({ name }) => name === encodeLineName(labelsOf(info)));
     if (answer === undefined || line === undefined) return [];
     return [[id, { fromMs: answer.fromMs, stepMs: 1_000 * answer.response.stepSeconds, values: line.values }]];
   });

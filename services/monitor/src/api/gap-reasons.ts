@@ -255,7 +255,7 @@ const table = {
   'app-metrics-limit': {
     class: 'obstacle',
     text: 'the application has too many series',
-    remedy: 'Name fewer metrics after the port in `starling.metrics`, or serve a smaller page with fewer label values.',
+    remedy: 'Name fewer metrics after the port in `starling.metrics`, or give the metrics fewer label values.',
   },
   'app-metrics-absent': {
     class: 'accepted',

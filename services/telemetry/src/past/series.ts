@@ -3,7 +3,7 @@ import type { MetricDefinition } from '@starling/gossip';
 
 export type SeriesMetric = Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'>;
 
-/** Marks the series that a node stores for a program on the library, and has the program's name (programs.ts). */
+/** Marks the stored series of programs on the library, and has their service. Readers see `service` (query/programs.ts). */
 export const programLabel = 'starling.program';
 
 export interface SeriesReading {

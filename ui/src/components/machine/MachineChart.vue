@@ -50,8 +50,8 @@ const { answer, error } = useSeries({
 
 /** The view changes with each message, and the chart is drawn again only if these fields change. */
 const member = steadyComputed(() => {
-  const { name = '', labels = {} } = network.view.value?.nodes.get(props.nodeId)?.node ?? {};
-  return { name, labels };
+  const { name = '', labels = {}, pod } = network.view.value?.nodes.get(props.nodeId)?.node ?? {};
+  return { name, labels, pod };
 });
 const series = computed(
   () =>

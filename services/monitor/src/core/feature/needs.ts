@@ -2,7 +2,7 @@
  * The types of what only some features need. A feature names its needs, as in `Needs<'policy' | 'probes'>`, and gets them
  * from its line in node-features.ts. If a need comes from a feature outside `core/`, the needing feature declares its type.
  */
-import type { Peer } from '@starling/contract';
+import type { NodeStatus, Peer } from '@starling/contract';
 import type { MetricDefinition, NodeId, Now } from '@starling/gossip';
 import type { Finding } from '@starling/monitor/api';
 import type { ListServices, NodeServices as TelemetryServices } from '@starling/telemetry/feature';
@@ -94,4 +94,6 @@ export interface CoreOffers {
   readonly policy: () => PolicyInForce | null;
   /** Returns a threshold rule by name, or undefined if it is switched off. The result changes when rules are reloaded. */
   readonly rule: (name: string) => Rule | undefined;
+  /** Returns the programs whose rules this node evaluates, and whose past it keeps. */
+  readonly adoptedPrograms: () => readonly NodeStatus[];
 }

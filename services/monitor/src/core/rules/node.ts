@@ -46,7 +46,8 @@ import { NextStart } from './next-start.ts';
 import { adoptionsOf } from './programs/adoptions.ts';
 import { rulesOfProgram } from './programs/evaluation.ts';
 import { conditionsOf, programFindings } from './programs/findings.ts';
-import { KnownProgramSeries, seriesOfPrograms } from './programs/known-series.ts';
+import { KnownProgramSeries } from './programs/known-series.ts';
+import { ProgramReadings } from './programs/program-readings.ts';
 import { ProgramRules, programsFile } from './programs/program-rules.ts';
 import { recordedReadings } from './recorded-readings.ts';
 import { reportOtherRules, reportOwnRules, summarizeProgramRules, summarizeRules } from './rule-report.ts';
@@ -83,26 +84,25 @@ const maxLogged = 50;
  */
 const countIntervalMs = 60_000;
 
-export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'>> = {
+export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule' | 'adoptedPrograms'>> = {
   settings,
-  fallbacks: { rule: () => undefined },
+  fallbacks: { rule: () => undefined, adoptedPrograms: () => [] },
   start: async (context) => {
     const source = await openRules(context);
-    const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
-    const gatewayValidity = await watchGatewayCertificate(context);
     const programs = new ProgramRules(context, await context.state(programsFile));
+    const conditions = new OwnConditions(context, source, await context.state(conditionsFile), programs);
+    const gatewayValidity = await watchGatewayCertificate(context);
     return {
       findings: derived((view) => [
         ...conditionFindings(view),
         ...programFindings(view),
         ...unmatchedRuleFindings(view),
       ]),
-      offers: { rule: (name) => source.ruleSet.rules[name] },
+      offers: { rule: (name) => source.ruleSet.rules[name], adoptedPrograms: () => programs.adopted() },
       onReadings: (readings, isComplete, series = []) => {
         conditions.onReadings(readings, series, isComplete, gatewayValidity());
         programs.review();
       },
-      series: () => programs.series(),
       onEvent: (event, now) => programs.onEvent(event, now),
       explainCondition: (_rule, { name }) => {
         if (name === certificateMetric.name)
@@ -156,6 +156,7 @@ class OwnConditions {
   readonly #monitor: ConditionMonitor;
   readonly #withdrawals = new RecentWithdrawals();
   readonly #nextStart = new NextStart();
+  readonly #programs: ProgramRules;
   readonly #programSeries = new KnownProgramSeries();
   /** The metrics that the last full measurement of this machine contained. */
   #metrics: readonly MetricDefinition[] = [];
@@ -167,11 +168,12 @@ class OwnConditions {
    */
   #savedKey: string;
 
-  constructor(context: Context, source: RulesSource, state: State<SavedConditions>) {
+  constructor(context: Context, source: RulesSource, state: State<SavedConditions>, programs: ProgramRules) {
     const bootedAtMs = (): number => context.clock.now().wallMs - context.machine.uptimeMs();
     const saved = state.loaded && withoutEarlierLoad(state.loaded, bootedAtMs);
     this.#context = context;
     this.#source = source;
+    this.#programs = programs;
     // The monitor starts with the present rules, so the first reading of the rules file is no change.
     source.takeChange();
     this.#state = state;
@@ -221,7 +223,7 @@ class OwnConditions {
     }
     if (changes !== null || isComplete) this.#save();
     if (!isComplete) return;
-    this.#programSeries.update(this.#context.network, now.monotonicMs);
+    this.#programSeries.update(this.#context.network, (id) => this.#programs.evaluatedSeriesOf(id), now.monotonicMs);
     this.#summarize(now);
   }
 
@@ -242,9 +244,11 @@ class OwnConditions {
     }
     const adoption = isProgram(member) && adoptionsOf({ nodes, record: network.record.bind(network) }).get(id);
     if (adoption) {
+      const rules = rulesOfProgram(this.#context.policy(), member);
+      const readings = new ProgramReadings(network, member, rules).read(this.#context.clock.now().monotonicMs);
       const ofProgram = summarizeProgramRules(
-        rulesOfProgram(this.#context.policy(), member),
-        seriesOfPrograms(network, [id]),
+        rules,
+        readings.map(({ metric }) => metric),
       );
       return {
         ...about,

@@ -31,7 +31,7 @@ function withIdentity(reading: Reading): Reading {
 
 /** A series that belongs to no replica stands for itself, under its service's name. */
 function withReplicaName(reading: Reading): Reading | [] {
-  const { metric, replica = metric.attributes['service'] ?? '' } = reading;
+  const { metric, replica = metric.attributes[replicaLabel] ?? metric.attributes['service'] ?? '' } = reading;
   if (reading.replica === '') return [];
   return { ...reading, metric: { ...metric, attributes: { ...metric.attributes, [replicaLabel]: replica } } };
 }

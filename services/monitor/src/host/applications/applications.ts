@@ -1,24 +1,15 @@
-/** Scrapes the replicas of each application, shares the room between the applications, and says what is missing. */
+/** Scrapes the replicas of each application, and says what is missing. */
 import { groupBy, inTurns } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { applicationSource, type RankedReading } from '@starling/telemetry/machine';
+import type { RankedReading } from '@starling/telemetry/machine';
 import type { SeriesReading } from '@starling/telemetry/records';
 import type { Probes } from '../../platform/probes/probes.ts';
-import {
-  type CombinedSeries,
-  combineSamples,
-  heldMs,
-  type ReplicaSample,
-  type ReplicaSeries,
-} from './combined-series.ts';
-import { Replica, type Scrape } from './replica.ts';
-import { scrapeIntervalMs } from './rising-total.ts';
+import { type Result, Services } from './application.ts';
+import { Replica } from './replica.ts';
 import { SeriesNames } from './series-names.ts';
 import type { Obstacle, Target } from './target.ts';
 
-export const applicationLimits = { replicas: 128, seriesOfOne: 500, seriesOfAll: 5_000 } as const;
-/** A container without a health check counts as ready at once, so its program gets this time to start. */
-const startupMs = 2 * 60_000;
+const maxReplicas = 128;
 
 interface Tools {
   readonly readPage: NonNullable<Probes['readPage']>;
@@ -29,10 +20,9 @@ interface Tools {
 
 export class Applications {
   readonly #tools: Tools;
-  readonly #byService = new Map<string, Application>();
-  /** The monotonic time of the recorder's last measurement. */
-  #recordedAtMs = Number.NEGATIVE_INFINITY;
-  #isFirstRound = true;
+  readonly #services = new Services();
+  /** The replicas by their services and ids, oldest first. */
+  readonly #replicas = new Map<string, Replica>();
 
   constructor(tools: Tools) {
     this.#tools = tools;
@@ -40,213 +30,55 @@ export class Applications {
 
   /** The obstacle of each application that has one, by service. */
   get obstacles(): ReadonlyMap<string, Obstacle> {
-    return new Map([...this.#byService].flatMap(([service, { obstacle }]) => (obstacle ? [[service, obstacle]] : [])));
+    return this.#services.obstacles;
   }
 
   /** Runs one round. Each application gets its values as soon as its own replicas have answered. */
   async scrape(targets: readonly Target[]): Promise<void> {
-    const nowMs = this.#tools.clock.now().monotonicMs;
-    const { replicas, seriesOfAll } = applicationLimits;
-    const tooMany: Obstacle = { reason: 'limit', text: `a node reads ${replicas} containers or pods` };
+    const roundMs = this.#nowMs;
+    const tooMany: Obstacle = { reason: 'limit', text: `a node reads ${maxReplicas} containers or pods` };
     const admitted = inTurns(targets, ({ service }) => service).map((target, index) =>
-      index < replicas ? target : { ...target, page: tooMany },
+      index < maxReplicas ? target : { ...target, page: tooMany },
     );
-    const byService = groupBy(admitted, ({ service }) => service);
-    const isFirstRound = this.#isFirstRound;
-    this.#isFirstRound = false;
-    for (const service of byService.keys()) {
-      const application =
-        this.#byService.get(service) ?? new Application(service, this.#tools.labelSecret, isFirstRound);
-      application.seenAtMs = nowMs;
-      this.#byService.set(service, application);
-    }
-    for (const [service, { seenAtMs }] of this.#byService)
-      if (nowMs - seenAtMs > heldMs) this.#byService.delete(service);
-    const share = Math.floor(seriesOfAll / Math.max(1, byService.size));
+    const byService = groupBy(this.#pair(admitted), ([{ service }]) => service);
+    const services = [...new Set(admitted.map(({ service }) => service))];
     await Promise.all(
-      [...this.#byService].map(([service, one]) => one.scrape(byService.get(service) ?? [], share, this.#tools)),
+      this.#services.beginRound(services, roundMs).map(async ({ application, share }) => {
+        const pairs = byService.get(application.service) ?? [];
+        const results = await Promise.all(pairs.map(([target, replica]) => this.#scrapeOne(target, replica, roundMs)));
+        application.take(results, share, this.#nowMs);
+      }),
     );
   }
 
   /** Returns the series for the recorder. */
   series(): SeriesReading[] {
-    const nowMs = this.#tools.clock.now().monotonicMs;
-    const sinceMs = this.#recordedAtMs;
-    this.#recordedAtMs = nowMs;
-    return [...this.#byService.values()].flatMap((application) => {
-      const { stored, source, state, cutMetrics, olderSeries, interruptedUntilMs, risesUntilMs } = application;
-      const isInterrupted = sinceMs < interruptedUntilMs;
-      return stored.flatMap((one) => {
-        const { metric } = one;
-        // The counters of an application that has left stay until the recorder has their last increase.
-        if (state === 'left' && (metric.type === 'gauge' || sinceMs >= risesUntilMs)) return [];
-        const value = state === 'known' || state === 'left' ? one.read('recorder', nowMs) : undefined;
-        const readAtMs = state === 'left' ? Math.min(nowMs, risesUntilMs) : nowMs;
-        const isCut = cutMetrics.has(metric.name);
-        return { metric, value, readAtMs, source, isCut, isInterrupted, isOlderThanNode: olderSeries.has(one) };
-      });
-    });
+    return this.#services.series(this.#nowMs);
   }
 
-  /** Returns the series for the rules. An unknown value with a reason keeps a condition, and raises no `no-data`. */
+  /** Returns the series for the rules. */
   readings(): RankedReading[] {
-    const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ series, source, state, lostReplicas }) => {
-      const sources = [source];
-      return series
-        .flatMap(({ replicas }) => replicas)
-        .map((one): RankedReading => {
-          const { metric, replica } = one;
-          const value = state === 'known' ? one.read('rules', nowMs) : undefined;
-          const isLost = state === 'lost' || lostReplicas.has(replica);
-          const reason = value === undefined && !isLost ? 'the application gives no value at present' : undefined;
-          return { metric, value, reason, sources, replica, rank: 'application' };
-        });
-    });
-  }
-}
-
-/**
- * `left`: no replica is on this machine. `lost`: a ready replica has failed for longer than any deployment, and no other
- * replica gives values. `unknown`: no replica gave values in the last round, for another reason.
- */
-type ApplicationState = 'known' | 'unknown' | 'left' | 'lost';
-
-interface Result extends Scrape {
-  readonly target: Target;
-  readonly replica: Replica;
-}
-
-class Application {
-  readonly source: string;
-  series: readonly CombinedSeries[] = [];
-  /** The series of the replicas that the recorder gets. */
-  stored: readonly ReplicaSeries[] = [];
-  /** The series that the node has found when it first looked. */
-  olderSeries: ReadonlySet<ReplicaSeries> = new Set();
-  /** The names of the ready replicas that have failed for longer than any deployment. */
-  lostReplicas: ReadonlySet<string> = new Set();
-  /** The names of the metrics of which some series are left out. */
-  cutMetrics: ReadonlySet<string> = new Set();
-  obstacle: Obstacle | null = null;
-  state: ApplicationState = 'unknown';
-  seenAtMs = 0;
-  /** The monotonic time until which the rates are too low, because a replica has started or ended. */
-  interruptedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The monotonic time until which the totals rise by the increases of the last pages. */
-  risesUntilMs = Number.NEGATIVE_INFINITY;
-  /** The ids of the replicas whose counters the last round has followed; null until an older application answers. */
-  #followedIds: string | null;
-  #isFirstRoundOfNode: boolean;
-  readonly #names: SeriesNames;
-  /** The replicas by their ids, oldest first. */
-  readonly #replicas = new Map<string, Replica>();
-
-  /** @param isOlder true if the application has run before the node started */
-  constructor(service: string, labelSecret: Uint8Array, isOlder: boolean) {
-    this.#followedIds = isOlder ? null : '';
-    this.#isFirstRoundOfNode = isOlder;
-    this.#names = new SeriesNames(service, labelSecret);
-    this.source = applicationSource(service);
+    return this.#services.readings(this.#nowMs);
   }
 
-  /** @param share the number of series that this application may store, for all its replicas together */
-  async scrape(targets: readonly Target[], share: number, { readPage, clock }: Tools): Promise<void> {
-    const roundMs = clock.now().monotonicMs;
-    const results = await Promise.all(
-      this.#pair(targets).map(async ([target, replica]): Promise<Result> => {
-        const { page } = target;
-        const isReadable = page !== null && !('reason' in page);
-        const scrape = isReadable ? await replica.scrape(page, readPage, roundMs) : { samples: null, obstacle: page };
-        return { ...scrape, target, replica };
-      }),
-    );
-    const nowMs = clock.now().monotonicMs;
-    for (const { replica, samples, obstacle, target } of results) {
-      const isFailing = samples === null && obstacle !== null && target.isReady;
-      replica.failingSinceMs = isFailing ? (replica.failingSinceMs ?? nowMs) : null;
-      replica.hasMissedRound = samples === null;
-    }
-    this.lostReplicas = namesOf(results.filter(({ replica }) => failedMs(replica, nowMs) >= heldMs));
-    this.state = stateOf(results, this.lostReplicas);
-    if (this.state === 'left') for (const one of this.series.flatMap(({ replicas }) => replicas)) one.end();
-    this.#noteInterruption(results, nowMs);
-    const obstacles = results.flatMap(({ obstacle, replica }) =>
-      obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
-    );
-    if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#takeSamples(results, share, nowMs));
-    if (this.#isFirstRoundOfNode) this.olderSeries = new Set(this.stored);
-    this.#isFirstRoundOfNode = false;
-    // A name that is still absent is harmless, and must not hide another obstacle.
-    this.obstacle = obstacles.find(({ reason }) => reason !== 'app-metrics-absent') ?? obstacles[0] ?? null;
-  }
-
-  /** The events before the first page of a process, and after its last page, are not counted. */
-  #noteInterruption(results: readonly Result[], nowMs: number): void {
-    const followed = results.filter(({ replica, target }) => replica.hasAnswered && target.page !== null);
-    if (this.#followedIds === null && followed.length === 0) return;
-    const ids = followed.map(({ target }) => target.id).join();
-    const hasChanged = ids !== (this.#followedIds ?? ids) || results.some(({ lacksEvents }) => lacksEvents === true);
-    // The total rises by the increases of this round during the next interval.
-    if (hasChanged) this.interruptedUntilMs = nowMs + scrapeIntervalMs;
-    this.#followedIds = ids;
+  get #nowMs(): number {
+    return this.#tools.clock.now().monotonicMs;
   }
 
   #pair(targets: readonly Target[]): [Target, Replica][] {
-    const byId = new Map(targets.map((target) => [target.id, target]));
-    for (const id of this.#replicas.keys()) if (!byId.has(id)) this.#replicas.delete(id);
-    for (const id of byId.keys()) if (!this.#replicas.has(id)) this.#replicas.set(id, new Replica(this.#names));
-    return Array.from(this.#replicas, ([id, replica]) => [byId.get(id) as Target, replica]);
+    const byKey = new Map(targets.map((target) => [`${target.service} ${target.id}`, target]));
+    for (const key of this.#replicas.keys()) if (!byKey.has(key)) this.#replicas.delete(key);
+    for (const [key, { service }] of byKey)
+      this.#replicas.getOrInsertComputed(key, () => new Replica(new SeriesNames(service, this.#tools.labelSecret)));
+    return Array.from(this.#replicas, ([key, replica]) => [byKey.get(key) as Target, replica]);
   }
 
-  #takeSamples(results: readonly Result[], share: number, nowMs: number): Obstacle[] {
-    // During a rollout, the new pod starts beside the old pod. The gauges of a pod that is not ready tell nothing yet.
-    const hasReady = results.some(({ samples, target }) => samples !== null && target.isReady);
-    const counted = results.flatMap(({ samples, target }): ReplicaSample[] =>
-      (samples ?? [])
-        .filter(({ metric }) => target.isReady || !hasReady || metric.type === 'counter')
-        .map((sample) => ({ ...sample, replica: target.name })),
-    );
-    const answered = namesOf(results.filter(({ samples }) => samples !== null));
-    const failing = namesOf(results.filter(({ replica }) => replica.failingSinceMs !== null));
-    const room = Math.min(applicationLimits.seriesOfOne, share);
-    const round = { samples: counted, answered, failing, atMs: nowMs };
-    const { series, cutMetrics } = combineSamples(this.series, round, room);
-    const present = series.flatMap(({ isAbsent, replicas }) => (isAbsent ? [] : replicas));
-    this.series = series;
-    this.risesUntilMs = nowMs + scrapeIntervalMs;
-    this.stored = present.slice(0, share);
-    const unstored = present.slice(share).map(({ metric }) => metric.name);
-    // A replica that has never answered has no series whose unknown values would mark a chart.
-    const lacksReplica = results.some(({ replica }) => !replica.hasAnswered && failedMs(replica, nowMs) >= startupMs);
-    const cutByPages = lacksReplica
-      ? series.map(({ metric }) => metric.name)
-      : results.flatMap((result) => result.cutMetrics ?? []);
-    this.cutMetrics = new Set([...cutMetrics, ...unstored, ...cutByPages]);
-    return cutMetrics.length > 0 ? describeCut(room, cutMetrics) : describeCut(share, [...new Set(unstored)]);
+  async #scrapeOne(target: Target, replica: Replica, roundMs: number): Promise<Result> {
+    const { page } = target;
+    const isReadable = page !== null && !('reason' in page);
+    const scrape = isReadable
+      ? await replica.scrape(page, this.#tools.readPage, roundMs)
+      : { samples: null, obstacle: page };
+    return { ...scrape, target: { ...target, isRunning: page !== null }, replica };
   }
-}
-
-function describeCut(keptSeries: number, cutMetrics: readonly string[]): Obstacle[] {
-  const [name] = cutMetrics;
-  if (name === undefined) return [];
-  const others = cutMetrics.length > 1 ? ` and ${cutMetrics.length - 1} more` : '';
-  return [
-    { reason: 'app-metrics-limit', text: `only ${keptSeries} of its series are kept, which cuts ${name}${others}` },
-  ];
-}
-
-function namesOf(results: readonly Result[]): Set<string> {
-  return new Set(results.map(({ target }) => target.name));
-}
-
-/** Returns -1 for a replica that is not failing. */
-function failedMs({ failingSinceMs }: Replica, nowMs: number): number {
-  return failingSinceMs === null ? -1 : nowMs - failingSinceMs;
-}
-
-function stateOf(results: readonly Result[], lostReplicas: ReadonlySet<string>): ApplicationState {
-  if (results.every(({ target }) => target.page === null)) return 'left';
-  if (results.some(({ samples }) => samples !== null)) return 'known';
-  return lostReplicas.size > 0 ? 'lost' : 'unknown';
 }

@@ -3,6 +3,7 @@ import { groupBy, inTurns } from '@starling/contract';
 import { chooseExponent, metricId, type MetricDefinition } from '@starling/gossip';
 import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import { RisingTotal } from './rising-total.ts';
+import { type Period, StatedTotal } from './stated-total.ts';
 
 export interface Sample {
   readonly metric: MetricDefinition;
@@ -26,6 +27,8 @@ export interface Round {
   readonly answered: ReadonlySet<string>;
   /** The names of the replicas that are ready, but have not answered. */
   readonly failing: ReadonlySet<string>;
+  /** The times of the totals, by the names of the replicas that state them. Either all replicas state them, or none. */
+  readonly periods: ReadonlyMap<string, Period>;
   readonly atMs: number;
 }
 
@@ -44,37 +47,56 @@ export class ReplicaSeries {
   replica = '';
   /** True from a counter's vanishing until its next total. Such a counter is absent, and not at rest. */
   hasVanished = false;
-  /** Null for a gauge. */
-  readonly #total: RisingTotal | null;
+  /** Null for a gauge, and before the first round. */
+  #total: RisingTotal | StatedTotal | null = null;
   #gauge: number | undefined;
   /** The readers that must still see a new counter at zero, or they would miss its first events. Null before any round. */
   #awaitingZero: Set<Reader> | null = null;
 
-  constructor(metric: MetricDefinition, nowMs: number) {
+  constructor(metric: MetricDefinition) {
     this.metric = metric;
-    this.#total = metric.type === 'counter' ? new RisingTotal(nowMs) : null;
+  }
+
+  /** The time for which the recorder's next total holds, if the replica states that time. */
+  get statedAtMs(): number | undefined {
+    if (!(this.#total instanceof StatedTotal)) return undefined;
+    return this.#awaitingZero?.has('recorder') === true ? this.#total.beganAtMs : this.#total.readAtMs;
   }
 
   read(reader: Reader, nowMs: number): number | undefined {
     if (this.#total === null) return this.#gauge;
     if (this.#awaitingZero?.delete(reader) === true) return 0;
+    if (this.#total instanceof StatedTotal) return this.#total.value;
     return reader === 'rules' ? this.#total.promptValueAt(nowMs) : this.#total.valueAt(nowMs);
   }
 
   /** Call it when the application has left the machine. */
   end(): void {
-    this.#total?.end();
+    if (this.#total instanceof RisingTotal) this.#total.end();
   }
 
   /** @param samples the samples of this series from the replica that has the number */
-  add(samples: readonly Sample[], { failing, atMs }: Round): void {
+  add(samples: readonly Sample[], round: Round): void {
     this.#gauge = samples[0]?.value;
     this.#awaitingZero ??= new Set(samples.some(({ value }) => value > 0) ? ['rules', 'recorder'] : []);
     if (samples.length > 0) this.hasVanished = samples.every(({ hasVanished }) => hasVanished);
-    this.#total?.add(samples, !failing.has(this.replica) && !this.hasVanished, atMs);
-    const value = (this.#total === null ? this.#gauge : this.#total.valueAt(Infinity)) ?? Number.NaN;
+    const value = (this.metric.type === 'counter' ? this.#addIncreases(samples, round) : this.#gauge) ?? Number.NaN;
     const exponent = chooseExponent(value, this.metric.exponent);
     if (exponent !== this.metric.exponent) this.metric = { ...this.metric, exponent };
+  }
+
+  /** Returns the new total. */
+  #addIncreases(samples: readonly Sample[], { failing, periods, atMs }: Round): number | undefined {
+    const isWhole = !failing.has(this.replica) && !this.hasVanished;
+    // A counter that no replica has stays at rest, at the pace of the oldest replica.
+    const period = periods.get(this.replica) ?? periods.values().next().value;
+    this.#total ??= period === undefined ? new RisingTotal(atMs) : new StatedTotal(period);
+    if (this.#total instanceof RisingTotal) {
+      this.#total.add(samples, isWhole, atMs);
+      return this.#total.valueAt(Infinity);
+    }
+    if (period !== undefined) this.#total.add(samples, isWhole, period);
+    return this.#total.value;
   }
 }
 
@@ -91,7 +113,7 @@ export class CombinedSeries {
   constructor(metric: MetricDefinition, nowMs: number) {
     this.metric = metric;
     this.seenAtMs = nowMs;
-    this.replicas = [new ReplicaSeries(metric, nowMs)];
+    this.replicas = [new ReplicaSeries(metric)];
   }
 
   /** True for a gauge that no replica has at present. */
@@ -109,7 +131,7 @@ export class CombinedSeries {
     );
     this.#names = numberReplicas(this.#names, [...new Set([...byReplica.keys(), ...staying])]);
     this.replicas = Array.from({ length: Math.max(1, this.#names.length) }, (_, index) => {
-      const series = this.replicas[index] ?? new ReplicaSeries(metricOfReplica(this.metric, index), round.atMs);
+      const series = this.replicas[index] ?? new ReplicaSeries(metricOfReplica(this.metric, index));
       series.replica = this.#names[index] ?? '';
       series.add(byReplica.get(series.replica) ?? [], round);
       return series;

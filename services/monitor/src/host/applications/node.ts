@@ -8,7 +8,7 @@
  * their pages at their own addresses (replica.ts). Each replica has its own series, with the label `service` and a number
  * instead of its name (combined-series.ts), so a chart continues across a rollout. The recorder stores these series, and
  * the rules evaluate them. A series enters the gossip only while it has a condition, or if the policy lists its metric
- * under `history`.
+ * under `history`. The programs on the library that this node has adopted are stored in the same way (programs.ts).
  */
 import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
@@ -26,6 +26,7 @@ import { probeSettings } from '../../platform/probes/settings.ts';
 import { Applications } from './applications.ts';
 import { findContainerTargets } from './container-targets.ts';
 import { findPodTargets } from './pod-targets.ts';
+import { Programs } from './programs.ts';
 import { scrapeIntervalMs } from './rising-total.ts';
 import type { Obstacle, Target } from './target.ts';
 
@@ -42,7 +43,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'probes'>;
+type OwnNeeds = Needs<'probes' | 'adoptedPrograms'>;
 type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /** A node lists twelve blind spots, and the applications must leave room for the other features. */
@@ -51,30 +52,48 @@ const maxListedGaps = 4;
 export const appMetricsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: (context) => {
-    const { machine, scheduler, probes, clock } = context;
-    const { appMetrics, consumers } = context.settings;
-    const readPage = probes.readPage?.bind(probes);
-    if (appMetrics === 'off')
-      noteBlindSpot(context, 'metrics of applications', 'STARLING_APP_METRICS=off', 'switched-off');
-    if (appMetrics === 'off' || readPage === undefined) return {};
-    const watch = watchOwnPods(context);
-    const hasContainers = machine.engine.isConfigured && publishesNames(consumers, machine);
-    if (watch === undefined && !hasContainers) return {};
-    // An Ed25519 signature is the same after each restart, and this signature never leaves the node.
-    const labelSecret = context.self.sign(signingInput('starling/label/1', new Uint8Array()));
-    const applications = new Applications({ readPage, clock, labelSecret });
+    const programs = new Programs(context.network);
     let listed: readonly string[] = [];
-    scheduler.every(scrapeIntervalMs, async () => {
-      await applications.scrape(await findTargets(context, hasContainers, watch));
-      listed = noteGaps(context, applications.obstacles, listed);
-    });
+    const listGaps = (): void => {
+      const obstacles = new Map([...programs.obstacles, ...(scraping?.applications.obstacles ?? [])]);
+      listed = noteGaps(context, obstacles, listed);
+    };
+    const scraping = startScraping(context, listGaps);
     return {
-      series: () => applications.series(),
-      readings: () => applications.readings(),
-      stop: () => watch?.stop(),
+      series: () => {
+        const ofPrograms = programs.series(context.adoptedPrograms(), context.clock.now().monotonicMs);
+        listGaps();
+        return [...(scraping?.applications.series() ?? []), ...ofPrograms];
+      },
+      readings: () => scraping?.applications.readings() ?? [],
+      stop: () => scraping?.watch?.stop(),
     };
   },
 };
+
+/** Returns null if this node scrapes nothing. */
+function startScraping(
+  context: Context,
+  onRound: () => void,
+): { readonly applications: Applications; readonly watch: OwnPodWatch | undefined } | null {
+  const { machine, scheduler, probes, clock } = context;
+  const { appMetrics, consumers } = context.settings;
+  const readPage = probes.readPage?.bind(probes);
+  if (appMetrics === 'off')
+    noteBlindSpot(context, 'metrics of applications', 'STARLING_APP_METRICS=off', 'switched-off');
+  if (appMetrics === 'off' || readPage === undefined) return null;
+  const watch = watchOwnPods(context);
+  const hasContainers = machine.engine.isConfigured && publishesNames(consumers, machine);
+  if (watch === undefined && !hasContainers) return null;
+  // An Ed25519 signature is the same after each restart, and this signature never leaves the node.
+  const labelSecret = context.self.sign(signingInput('starling/label/1', new Uint8Array()));
+  const applications = new Applications({ readPage, clock, labelSecret });
+  scheduler.every(scrapeIntervalMs, async () => {
+    await applications.scrape(await findTargets(context, hasContainers, watch));
+    onRound();
+  });
+  return { applications, watch };
+}
 
 /** The chart grants the right to read pods together with the watch of workloads. */
 function watchOwnPods({ machine, settings: { daemonSet, workloads, consumers } }: Context): OwnPodWatch | undefined {

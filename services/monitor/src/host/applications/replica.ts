@@ -35,9 +35,7 @@ export const pageLimits: TextLimits = { bytes: 4 * 2 ** 20, series: 2_000, serie
 const timeoutMs = 10_000;
 
 export class Replica {
-  /** The monotonic time since which every request has failed although the replica was ready, or null. */
   failingSinceMs: number | null = null;
-  /** True if the last round gave no page of this replica. */
   hasMissedRound = false;
   readonly #names: SeriesNames;
   readonly #counters = new ReplicaCounters();

@@ -14,6 +14,7 @@ import {
 import { type Labels, valueOfLabel } from './label-filter.ts';
 import { describeMetric } from './metric-traits.ts';
 import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.ts';
+import { shownLabels } from './programs.ts';
 import { endOfRange } from './query-time.ts';
 
 /** Returns the 32-bit FNV-1a hash of a line's name in UTF-8. */
@@ -24,7 +25,7 @@ export function hashOfName(name: string): number {
 /** Returns the name of the line to which a series belongs. A long name ends in its hash, so that it stays distinct. */
 export function lineNameOf(labels: Labels, grouping: Grouping): string {
   if (grouping.type === 'none') return '';
-  const name = grouping.type === 'label' ? valueOfLabel(labels, grouping.label) : encodeLineName(labels);
+  const name = grouping.type === 'label' ? valueOfLabel(labels, grouping.label) : encodeLineName(shownLabels(labels));
   if (encodeUtf8(name).length <= questionLimits.lineNameBytes) return name;
   return `${truncateText(name, questionLimits.lineNameBytes - 9)}~${hashOfName(name).toString(16)}`;
 }

@@ -1,6 +1,7 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
+import type { KnownNetwork } from '../../feature/feature.ts';
 import type { Needs } from '../../feature/needs.ts';
 import { lackingStepsOf } from './incomplete.ts';
 import { type Labels, matchesFilter } from './label-filter.ts';
@@ -14,6 +15,7 @@ import {
   type ValuesAnswer,
   type ValuesQuestion,
 } from './payloads.ts';
+import { selectableLabels, shownLabels } from './programs.ts';
 import {
   firstCoverageOf,
   type HistorySources,
@@ -28,11 +30,14 @@ import type { Beginning, StepValues } from '../store/step-totals.ts';
 
 export interface OwnAnswersOptions extends HistorySources, Needs<'beginLongLoop'> {
   readonly self: NodeId;
+  readonly network: Pick<KnownNetwork, 'metrics' | 'statuses'>;
   readonly store: SeriesStore;
   readonly scheduler: Pick<Scheduler, 'after'>;
   /** If true, the node shows only what it still measures, because older series may have names that are now private. */
   readonly hidesNames: boolean;
 }
+
+type LabelsOf = ReturnType<typeof selectableLabels>;
 
 /** The work of one asker, in stored values read. A day of 200 series by the minute counts as 432,000 values. */
 const workQuota = { perSecond: 1e6, burst: 2e7, askers: 64 } as const;
@@ -82,21 +87,22 @@ export class OwnAnswers {
     const question = decodeQuestion(payload);
     if (question === null) return encodeRefusal('old-release');
     if (store.capacity === 0) return encodeRefusal('no-store');
+    const labelsOf = selectableLabels(() => this.#options.network.statuses());
     const matching = [...store.series].filter(
       ({ entry, latest }) =>
         (question.type === 'list' || entry.name === question.metric) &&
         (!hidesNames || latest !== null) &&
-        matchesFilter(entry.attributes, question.filter),
+        matchesFilter(labelsOf(entry), question.filter),
     );
     const work = question.type === 'list' ? valuesPerListedSeries * matching.length : workOf(question, matching.length);
     if (!this.#mayWork(asker, work)) return encodeRefusal('busy');
     if (question.type === 'list')
       return encodeListing(
-        matching.map(({ entry }) => entry),
+        matching.map(({ entry }) => ({ ...entry, attributes: shownLabels(labelsOf(entry)) })),
         question,
       );
     const endLongLoop = work >= longLoopValues ? this.#options.beginLongLoop?.() : undefined;
-    const values = this.#valuesOf(question, matching).finally(endLongLoop);
+    const values = this.#valuesOf(question, matching, labelsOf).finally(endLongLoop);
     return values.then(encodeValuesAnswer, (error: NodeJS.ErrnoException) => {
       // Only an error of the file system has a system call. Any other error is a fault of this feature.
       if (error.syscall === undefined) throw error;
@@ -110,10 +116,14 @@ export class OwnAnswers {
     return quota.tryTake(values, this.#nowMs);
   }
 
-  async #valuesOf(question: ValuesQuestion, matching: readonly StoredSeries[]): Promise<ValuesAnswer> {
+  async #valuesOf(
+    question: ValuesQuestion,
+    matching: readonly StoredSeries[],
+    labelsOf: LabelsOf,
+  ): Promise<ValuesAnswer> {
     const storedUnit = presentUnitOf(matching);
     const series = matching.filter(({ entry }) => entry.unit === storedUnit);
-    const isChosen = await this.#choose(question, series);
+    const isChosen = await this.#choose(question, series, labelsOf);
     const replicated = await readReplicated(this.#options, this.#options.self, question);
     const unit = storedUnit ?? replicated[0]?.unit ?? '';
     const nowMs = networkTimeMs(this.#options.clock);
@@ -138,8 +148,8 @@ export class OwnAnswers {
       filledSteps = Math.max(filledSteps, past.length);
       if (beginning.rowStep < (storeBeginning?.rowStep ?? Infinity)) storeBeginning = beginning;
       earlier.delete(id);
-      if (past.length === 0) add(entry.attributes, steps);
-      else filled.push({ id, labels: entry.attributes, ...steps });
+      if (past.length === 0) add(labelsOf(entry), steps);
+      else filled.push({ id, labels: labelsOf(entry), ...steps });
     };
     const { store } = this.#options;
     await store.read(series, question.range, question.statistic, visit, unmeasured);
@@ -167,15 +177,19 @@ export class OwnAnswers {
    * Returns the test for the names of the lines that stay apart from the rest. Many lines are first ranked in a read with
    * few steps, so that the values of 2,000 lines are never in memory together.
    */
-  async #choose(question: ValuesQuestion, series: readonly StoredSeries[]): Promise<(name: string) => boolean> {
+  async #choose(
+    question: ValuesQuestion,
+    series: readonly StoredSeries[],
+    labelsOf: LabelsOf,
+  ): Promise<(name: string) => boolean> {
     const { chosen, grouping, limit, range, statistic } = question;
     if (chosen.length > 0) return (name) => chosen.includes(hashOfName(name));
-    if (new Set(series.map(({ entry }) => lineNameOf(entry.attributes, grouping))).size <= limit) return () => true;
+    if (new Set(series.map(({ entry }) => lineNameOf(labelsOf(entry), grouping))).size <= limit) return () => true;
     const unit = series[0]?.entry.unit ?? '';
     const ranking = { ...question, range: rankingRangeOf(range) };
     const totals = new LineTotals(ranking, unit, networkTimeMs(this.#options.clock));
     await this.#options.store.read(series, ranking.range, statistic, ({ entry }, steps) =>
-      totals.add({ name: lineNameOf(entry.attributes, grouping), series: 1, ...steps }),
+      totals.add({ name: lineNameOf(labelsOf(entry), grouping), series: 1, ...steps }),
     );
     const largest: readonly Line[] = largestFirst(totals.lines, question, unit).slice(0, limit);
     return (name) => largest.length < limit || largest.some((line) => line.name === name);

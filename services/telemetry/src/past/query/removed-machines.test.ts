@@ -29,3 +29,12 @@ it('a machine is saved with its name and the time of its stop, once it is forgot
   ]);
   expect(saved().map(({ name }) => name)).toEqual(['web-3', 'web-2', 'web-1']);
 });
+
+it('a forgotten program leaves no mark, since it has stored no series', () => {
+  const state = { loaded: null, track: () => undefined, save: () => Promise.resolve() };
+  const status = { id: 'a', name: 'shop-1', labels: { 'starling.mode': 'library' } } as unknown as NodeStatus;
+  const removed = new RemovedMachines(state, () => [status]);
+  removed.onEvent({ type: 'member-changed', origin: 'a', state: 'left', previous: 'alive', incarnation: 1 }, 2_000);
+  removed.onEvent({ type: 'member-forgotten', origin: 'a' }, 3_000);
+  expect(removed.list).toEqual([]);
+});

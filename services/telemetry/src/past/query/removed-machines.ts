@@ -1,5 +1,5 @@
 /** Remembers the machines that have left the network for good, because their series are lacking in every chart of their time. */
-import type { NodeStatus } from '@starling/contract';
+import { isProgram, type NodeStatus } from '@starling/contract';
 import { BoundedMap, type EngineEvent, type NodeId } from '@starling/gossip';
 import { type State, type StateDeclaration, stored } from '../../feature/state.ts';
 
@@ -26,8 +26,8 @@ export class RemovedMachines {
   list: readonly RemovedMachine[];
   readonly #state: State<readonly RemovedMachine[]>;
   readonly #statuses: () => readonly NodeStatus[];
-  /** When a machine is forgotten, the view no longer has its name. */
-  readonly #absent = new BoundedMap<NodeId, RemovedMachine>(maxAbsent);
+  /** When a machine is forgotten, the view no longer has its name. Null marks a program, which stores no series. */
+  readonly #absent = new BoundedMap<NodeId, RemovedMachine | null>(maxAbsent);
 
   constructor(state: State<readonly RemovedMachine[]>, statuses: () => readonly NodeStatus[]) {
     this.list = state.loaded ?? [];
@@ -40,14 +40,18 @@ export class RemovedMachines {
     if (event.type !== 'member-changed') return;
     // A machine that Kubernetes has deleted is forgotten while it is still suspect.
     if (event.state === 'alive') return void this.#absent.delete(event.origin);
-    const { name = '', leftSince, missingSince } = this.#statuses().find(({ id }) => id === event.origin) ?? {};
+    const member = this.#statuses().find(({ id }) => id === event.origin);
+    if (isProgram(member ?? {})) return void this.#absent.set(event.origin, null);
+    const { name = '', leftSince, missingSince } = member ?? {};
     const since = leftSince ?? missingSince;
     this.#absent.set(event.origin, { name, untilMs: since === undefined ? nowMs : Date.parse(since) });
   }
 
   #remove(id: NodeId, nowMs: number): void {
-    const { name, untilMs } = this.#absent.get(id) ?? { name: '', untilMs: nowMs };
+    const absent = this.#absent.get(id);
     this.#absent.delete(id);
+    if (absent === null) return;
+    const { name, untilMs } = absent ?? { name: '', untilMs: nowMs };
     this.add([{ name, untilMs: Math.max(0, Math.round(untilMs)) }]);
   }
 

@@ -10,6 +10,7 @@ import { type Coverage, wholeSpan } from './coverage.ts';
 import { type Labels, matchesFilter, readFilter, splitMetricId } from './label-filter.ts';
 import { LineTotals, lineNameOf } from './lines.ts';
 import type { ValuesAnswer, ValuesQuestion } from './payloads.ts';
+import { selectableLabels } from './programs.ts';
 
 export interface HistorySources extends Needs<'history'> {
   readonly network: Pick<FeatureContext['network'], 'metrics'>;
@@ -45,11 +46,12 @@ export async function readReplicated(
   // Questions use the time of most nodes, and the replicated history uses the clock of this node.
   const found = await history({ ...range, fromMs: range.fromMs + (clock.errorMs?.() ?? 0) }, { node, metric });
   const definitions = found.length === 0 ? {} : network.metrics([node]);
+  const labelsOf = selectableLabels(() => []);
   return found.flatMap(({ metric: id, means, maxima }) => {
     const { name, filter: written } = splitMetricId(id);
     const pairs = readFilter(written);
     if (name !== metric || !pairs.ok) return [];
-    const labels = Object.fromEntries(pairs.value.map(({ label, value }) => [label, value]));
+    const labels = labelsOf({ attributes: Object.fromEntries(pairs.value.map(({ label, value }) => [label, value])) });
     const { unit: ownUnit = unitsOfChecks.get(name) ?? '', type = 'gauge' } = definitions[id] ?? {};
     const unit = type === 'counter' ? `${ownUnit}/s` : ownUnit;
     const values = Float64Array.from(statistic === 'max' ? maxima : means, (value) => value ?? Number.NaN);

@@ -1,7 +1,6 @@
-/** Evaluates the rules of the policy against the samples of one program. */
+/** Evaluates the rules of the policy against the numbers of one program. */
 import { type NodeStatus, readFilter, splitMetricId } from '@starling/contract';
 import { type MetricDefinition, type Now, reservedName } from '@starling/gossip';
-import type { Reading } from '@starling/telemetry/feature';
 import type { Condition } from '@starling/telemetry/records';
 import type { Needs } from '../../feature/needs.ts';
 import { type ConditionChanges, ConditionMonitor, definitionOf, type SavedConditions } from '../condition-monitor.ts';
@@ -11,10 +10,11 @@ import { recordedSources } from '../recorded-readings.ts';
 import type { Rules } from '../rules.ts';
 import type { SavedSeries } from '../watched-rule.ts';
 import { RecentWithdrawals } from '../withdrawals.ts';
+import type { ProgramSources } from './program-reader.ts';
+import { type Program, ProgramReadings } from './program-readings.ts';
 import type { ProgramEntry } from './record.ts';
 
 type Policy = NonNullable<ReturnType<Needs<'policy'>['policy']>>;
-type Program = Pick<NodeStatus, 'name' | 'labels' | 'incarnation'>;
 
 /** Returns the rules that can apply to a program. `on` selects a program by its own name and labels. */
 export function rulesOfProgram(policy: Policy | null, program: Pick<Program, 'name' | 'labels'>): Rules {
@@ -25,10 +25,13 @@ export function rulesOfProgram(policy: Policy | null, program: Pick<Program, 'na
 export class ProgramEvaluation {
   /** What this node publishes about the program. */
   entry: ProgramEntry;
+  /** The series that the rules have seen last. */
+  series: readonly MetricDefinition[] = [];
   readonly #withdrawals = new RecentWithdrawals();
   #run: { readonly incarnation: number; readonly monitor: ConditionMonitor } | null = null;
   #rules: Rules = {};
   #rulesKey = '';
+  #readings: ProgramReadings | null = null;
   #sampledAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param entry has the conditions that fire so far, by the evaluation of another node or before a restart */
@@ -38,22 +41,21 @@ export class ProgramEvaluation {
 
   /**
    * Returns how the conditions have changed, or null if `entry` is unchanged.
-   * @param read returns the program's present series of the metrics with these names
    * @param sampledAt when the program took the sample, by this node's clocks
    */
   onSample(
-    program: Program,
+    program: Program & Pick<NodeStatus, 'ageSeconds'>,
     policy: Policy | null,
-    read: (names: ReadonlySet<string>) => readonly Reading[],
+    network: ProgramSources,
     sampledAt: Now,
   ): ConditionChanges | null {
     // A relay can understate the age of a sample, and a time window needs rising times.
     if (sampledAt.monotonicMs <= this.#sampledAtMs) return null;
     this.#sampledAtMs = sampledAt.monotonicMs;
     const monitor = this.#monitorFor(program, policy);
-    const names = new Set(Object.values(this.#rules).map(({ metric }) => metric));
-    // A series that leaves the program's descriptor is gone on purpose, like the series of a service that has left.
-    const readings = read(names).map((reading) => ({ ...reading, sources: recordedSources }));
+    this.#readings ??= new ProgramReadings(network, program, this.#rules);
+    const readings = this.#readings.read(sampledAt.monotonicMs + 1_000 * program.ageSeconds);
+    this.series = readings.map(({ metric }) => metric);
     const changes = monitor.update(readings, true, sampledAt);
     if (changes === null) return null;
     this.entry = {
@@ -73,10 +75,12 @@ export class ProgramEvaluation {
       this.#rulesKey = rulesKey;
       this.#rules = rulesOfProgram(policy, program);
       this.#run?.monitor.setRules(this.#rules);
+      this.#readings = null;
     }
     if (this.#run?.incarnation !== incarnation) {
       const monitor = new ConditionMonitor(this.#rules, { saved: savedConditionsOf(this.entry, this.#rules) });
       this.#run = { incarnation, monitor };
+      this.#readings = null;
     }
     return this.#run.monitor;
   }

@@ -7,7 +7,7 @@ import type { KnownNetwork } from '@starling/telemetry/feature';
 const memoryMs = 3_600_000;
 const maxRemembered = 2_000;
 
-export function seriesOfPrograms(network: Pick<KnownNetwork, 'metrics'>, ids: readonly NodeId[]): MetricDefinition[] {
+function sampledSeriesOf(network: Pick<KnownNetwork, 'metrics'>, ids: readonly NodeId[]): MetricDefinition[] {
   const definitions = Object.values(ids.length === 0 ? {} : network.metrics(ids));
   return definitions.map(({ name, attributes, unit, type }) => ({ name, attributes, unit, type, exponent: 0 }));
 }
@@ -17,11 +17,15 @@ export class KnownProgramSeries {
   series: readonly MetricDefinition[] = [];
   #seen = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
 
-  update(network: Pick<KnownNetwork, 'statuses' | 'metrics'>, nowMs: number): void {
+  /** @param evaluatedSeriesOf returns the series that this node's rules see, which the sample of a program may lack */
+  update(
+    network: Pick<KnownNetwork, 'statuses' | 'metrics'>,
+    evaluatedSeriesOf: (id: NodeId) => readonly MetricDefinition[],
+    nowMs: number,
+  ): void {
     const ids = network.statuses().flatMap((node) => (isProgram(node) ? node.id : []));
-    const present = new Map(
-      seriesOfPrograms(network, ids).map((metric) => [metricId(metric), { metric, atMs: nowMs }]),
-    );
+    const all = [...sampledSeriesOf(network, ids), ...ids.flatMap(evaluatedSeriesOf)];
+    const present = new Map(all.map((metric) => [metricId(metric), { metric, atMs: nowMs }]));
     const ended = [...this.#seen].filter(([id, { atMs }]) => !present.has(id) && nowMs - atMs < memoryMs);
     this.#seen = new Map([...present, ...ended.slice(0, maxRemembered)]);
     this.series = [...this.#seen.values()].map(({ metric }) => metric);

@@ -1,7 +1,7 @@
 /**
  * Applies the rules of the policy to the numbers of programs, which embed the network and evaluate no rule themselves.
  *
- * One node adopts each program that has metrics. That node evaluates the program's signed samples (evaluation.ts), and
+ * One node adopts each program that has metrics. That node evaluates the program's signed numbers (evaluation.ts), and
  * publishes the conditions (record.ts), which every node shows as findings of the program:
  *
  *     shop-1: 120 jobs wait
@@ -9,16 +9,21 @@
  * A program stays with its node for as long as that node runs. Afterwards, the node with the closest id takes the program over
  * with its firing conditions (adoptions.ts), so that people get neither a second alert nor a false recovery.
  */
-import { isProgram, type NodeStatus, type NodeSummary } from '@starling/contract';
-import { type EngineEvent, kinds, type NodeId, type Now, runsMonitor, toHex } from '@starling/gossip';
+import { isProgram, type NodeStatus } from '@starling/contract';
+import {
+  type EngineEvent,
+  kinds,
+  type MetricDefinition,
+  type NodeId,
+  type Now,
+  runsMonitor,
+  toHex,
+} from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { Reading } from '@starling/telemetry/feature';
 import {
   decodeStored,
   encodeWithin,
   isPresent,
-  programLabel,
-  type SeriesReading,
   type State,
   type StateDeclaration,
   stored,
@@ -88,18 +93,15 @@ export class ProgramRules {
     if (hasReleased || hasAdopted) this.#publish(true);
   }
 
-  /** Returns the series of the adopted programs for this node's store, which keeps their past. */
-  series(): SeriesReading[] {
-    const { network } = this.#context;
-    const members = this.#adopted.size === 0 ? [] : network.statuses();
-    return members.flatMap(({ id, name, state }) => {
-      const program = state === 'alive' && this.#adopted.has(programKeyOf(id)) ? network.node(id) : null;
-      return (program === null ? [] : readingsOf(program, network)).map(({ metric, value }) => ({
-        metric: { ...metric, attributes: { ...metric.attributes, [programLabel]: name } },
-        value,
-        source: 'programs',
-      }));
-    });
+  /** Returns the listed programs that this node evaluates. It also keeps their past (host/applications/programs.ts). */
+  adopted(): NodeStatus[] {
+    const members = this.#adopted.size === 0 ? [] : this.#context.network.statuses();
+    return members.filter(({ id }) => this.#adopted.has(programKeyOf(id)));
+  }
+
+  /** Returns the series of a program as the rules see them. Only the adopting node has any. */
+  evaluatedSeriesOf(id: NodeId): readonly MetricDefinition[] {
+    return this.#adopted.get(programKeyOf(id))?.series ?? [];
   }
 
   #release(programs: readonly NodeStatus[], adoptions: ReadonlyMap<NodeId, Adoption>): boolean {
@@ -146,9 +148,7 @@ export class ProgramRules {
     const evaluation = this.#adopted.get(programKeyOf(id));
     const program = evaluation && network.node(id);
     if (!evaluation || !program) return;
-    const read = (names: ReadonlySet<string>): Reading[] =>
-      readingsOf(program, network).filter(({ metric }) => names.has(metric.name));
-    const changes = evaluation.onSample(program, policy(), read, sampledAt);
+    const changes = evaluation.onSample(program, policy(), network, sampledAt);
     if (changes === null) return;
     for (const { id: condition, text } of changes.begun) log.warn({ program: program.name, condition }, text);
     this.#publish(changes.isOnlyText !== true);
@@ -164,18 +164,4 @@ export class ProgramRules {
     this.#state.track(() => entries);
     void this.#state.save();
   }
-}
-
-/** Returns the series of a program's newest sample. */
-function readingsOf(
-  { id, values }: Pick<NodeSummary, 'id' | 'values'>,
-  network: Pick<Context['network'], 'metrics'>,
-): Reading[] {
-  const definitions = network.metrics([id]);
-  return Object.entries(values).flatMap(([metricId, value]) => {
-    const definition = definitions[metricId];
-    if (definition === undefined) return [];
-    const { name, attributes, unit, type } = definition;
-    return { metric: { name, attributes, unit, type, exponent: 0 }, value: value ?? undefined };
-  });
 }

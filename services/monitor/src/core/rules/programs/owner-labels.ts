@@ -1,0 +1,38 @@
+/**
+ * Lets a rule name the owner of a program's series, by `service`, `starling.replica` or `starling.program`. A series gets only
+ * the labels that a rule for its metric names, because the labels of a series are part of the id of its alert.
+ */
+import { labelsInService, replicaLabel, replicaOfProgram, type ServiceMember } from '@starling/contract';
+import { metricId } from '@starling/gossip';
+import type { Reading } from '@starling/telemetry/feature';
+import { programLabel } from '@starling/telemetry/records';
+import type { Rule, Rules } from '../rules.ts';
+import { attributeOf } from '../selection.ts';
+
+/** Returns the readings of the metrics that the rules name. */
+export function readingsWithOwner<One extends Reading>(
+  readings: readonly One[],
+  rules: Rules,
+  program: ServiceMember,
+): One[] {
+  const { service, name } = replicaOfProgram(program);
+  const owner = Object.entries({ service, [replicaLabel]: name, [programLabel]: program.name });
+  const rulesByMetric = Map.groupBy(Object.values(rules), ({ metric }) => metric);
+  return [...Map.groupBy(readings, ({ metric }) => metric.name)].flatMap(([metricName, ofMetric]) => {
+    const keys = rulesByMetric.get(metricName)?.flatMap(labelsNamedBy);
+    if (keys === undefined) return [];
+    const named = owner.filter(([label]) => keys.some((key) => attributeOf({ [label]: '' }, key) !== undefined));
+    return ofMetric.map((reading) => {
+      const { metric } = reading;
+      // A program's own label `service` keeps its meaning in a rule, unless the rule calls it by its name in the charts.
+      const own = keys.includes('exported_service') ? labelsInService(metric.attributes, service) : metric.attributes;
+      const attributes = { ...Object.fromEntries(named), ...own };
+      return { ...reading, metric: { ...metric, attributes }, identity: metricId(metric) };
+    });
+  });
+}
+
+function labelsNamedBy({ where = {}, except = {}, text }: Rule): string[] {
+  const placeholders = Array.from(text.matchAll(/\{([\w.]+)\}/g), ([, key = '']) => key);
+  return [...Object.keys(where), ...Object.keys(except), ...placeholders];
+}
