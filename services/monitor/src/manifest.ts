@@ -78,6 +78,7 @@ export const settingNames = {
   entrances: 'ENTRANCES',
   entrancePaths: 'ENTRANCE_PATHS',
   expectations: 'EXPECTATIONS',
+  exportAppMetrics: 'EXPORT_APP_METRICS',
   firstPolicy: 'FIRST_POLICY',
   helmRelease: 'HELM_RELEASE',
   installation: 'INSTALLATION',

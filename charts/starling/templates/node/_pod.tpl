@@ -184,6 +184,10 @@ files of all processes with its user and group.
   value: {{ $modes.partialFaults | quote }}
 {{- end }}
 {{- if include "starling.watchesWorkloads" . }}
+{{- if .Values.monitoring.enabled }}
+- name: STARLING_EXPORT_APP_METRICS
+  value: "true"
+{{- end }}
 - name: STARLING_WORKLOADS
   value: {{ $modes.workloads | quote }}
 - name: STARLING_APPLICATIONS

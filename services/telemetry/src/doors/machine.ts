@@ -30,7 +30,7 @@ export { askMountHelper } from '../measuring/mount-helper.ts';
 export { NewCounters } from '../measuring/new-counters.ts';
 export { askOwnMounts, type NoteUnread } from '../measuring/own-mounts.ts';
 export type { PrometheusSeries } from '../measuring/prometheus-text.ts';
-export type { RankedReading } from '../measuring/reading.ts';
+export type { OriginalSeries, RankedReading } from '../measuring/reading.ts';
 export { replicaCollectors } from '../measuring/replica-collectors.ts';
 export { Sampler } from '../measuring/sampler.ts';
 export { openTelemetry, readCollectorNames, type Telemetry } from '../measuring/telemetry.ts';

@@ -11,6 +11,7 @@ import type { Recap } from '../past/format/recap.ts';
 import type { Publish, RecordKind } from '../records/record-kind.ts';
 import type { MeasurementGaps, RecordedValue, SeriesReading } from '../past/series.ts';
 import type { ReceivedSnapshot } from '../snapshots/received-snapshots.ts';
+import type { OriginalSeries } from '../measuring/reading.ts';
 import type { Files } from '../machine/files.ts';
 import type { State, StateDeclaration } from './state.ts';
 import type { NamedFacts } from '../records/conditions.ts';
@@ -194,6 +195,8 @@ export interface RunningFeature {
    * rule can name them. The hook is called with each full measurement, so it should return values that it already has.
    */
   readonly series?: () => readonly SeriesReading[];
+  /** Returns series that only this node's own `/metrics` serves. Called with each scrape of that page. */
+  readonly exportedSeries?: () => readonly OriginalSeries[];
   /** Called with what the recorder has made of each measurement. The values are valid only during the call. */
   readonly onRecorded?: (values: readonly RecordedValue[], isComplete: boolean, gaps?: MeasurementGaps) => void;
   /**

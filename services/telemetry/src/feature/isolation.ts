@@ -87,6 +87,7 @@ export async function startIsolated<Hooks extends RunningFeature & { readonly of
     offers: isolateOffers((feature.offers ?? {}) as Offers, fallbacks as Offers, attempt),
     readings: () => attempt(() => feature.readings?.()) ?? [],
     ...(feature.series && { series: () => attempt(() => feature.series?.()) ?? [] }),
+    ...(feature.exportedSeries && { exportedSeries: () => attempt(() => feature.exportedSeries?.()) ?? [] }),
     onReadings: (...measurement) => attempt(() => feature.onReadings?.(...measurement)),
     ...(feature.onRecorded && { onRecorded: (...recorded) => attempt(() => feature.onRecorded?.(...recorded)) }),
     ...(feature.onEvent && { onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)) }),

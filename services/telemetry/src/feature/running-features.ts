@@ -20,6 +20,7 @@ import {
 import type { FeatureList, ListedFeature, ListOffers } from './feature-list.ts';
 import { type IsolatedFeature, type IsolatedParts, startIsolated } from './isolation.ts';
 import type { Needs, NodeServices } from './needs.ts';
+import type { OriginalSeries } from '../measuring/reading.ts';
 import type { RecordKind } from '../records/record-kind.ts';
 import { RecordPublisher } from '../records/record-publisher.ts';
 import { SeriesRecorder } from '../past/store/series-recorder.ts';
@@ -123,6 +124,10 @@ export class RunningFeatures {
 
   readings(): readonly Reading[] {
     return this.#running.flatMap((feature) => feature.readings?.() ?? []);
+  }
+
+  exportedSeries(): OriginalSeries[] {
+    return this.#running.flatMap((feature) => feature.exportedSeries?.() ?? []);
   }
 
   onReadings(readings: readonly Reading[], isComplete: boolean, monotonicMs: number): void {

@@ -1,10 +1,11 @@
 /** Scrapes the replicas of each application, and says what is missing. */
 import { groupBy, inTurns } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import type { RankedReading } from '@starling/telemetry/machine';
+import type { OriginalSeries, RankedReading } from '@starling/telemetry/machine';
 import type { SeriesReading } from '@starling/telemetry/records';
 import type { Probes } from '../../platform/probes/probes.ts';
 import { type Result, Services } from './application.ts';
+import { ExportedPages } from './exported-pages.ts';
 import { Replica } from './replica.ts';
 import { SeriesNames } from './series-names.ts';
 import type { Obstacle, Target } from './target.ts';
@@ -16,16 +17,20 @@ interface Tools {
   readonly clock: { now(): Now };
   /** The key for the tags of masked labels. */
   readonly labelSecret: Uint8Array;
+  /** True if the node's own `/metrics` serves the pages. */
+  readonly exportsPages?: boolean;
 }
 
 export class Applications {
   readonly #tools: Tools;
   readonly #services = new Services();
+  readonly #exported: ExportedPages | null;
   /** The replicas by their services and ids, oldest first. */
   readonly #replicas = new Map<string, Replica>();
 
   constructor(tools: Tools) {
     this.#tools = tools;
+    this.#exported = tools.exportsPages === true ? new ExportedPages(tools.labelSecret) : null;
   }
 
   /** The obstacle of each application that has one, by service. */
@@ -40,6 +45,7 @@ export class Applications {
     const admitted = inTurns(targets, ({ service }) => service).map((target, index) =>
       index < maxReplicas ? target : { ...target, page: tooMany },
     );
+    this.#exported?.beginRound(admitted, roundMs);
     const byService = groupBy(this.#pair(admitted), ([{ service }]) => service);
     const services = [...new Set(admitted.map(({ service }) => service))];
     await Promise.all(
@@ -61,6 +67,11 @@ export class Applications {
     return this.#services.readings(this.#nowMs);
   }
 
+  /** Returns the series for Prometheus. */
+  exportedSeries(): OriginalSeries[] {
+    return this.#exported?.series(this.#nowMs) ?? [];
+  }
+
   get #nowMs(): number {
     return this.#tools.clock.now().monotonicMs;
   }
@@ -75,10 +86,11 @@ export class Applications {
 
   async #scrapeOne(target: Target, replica: Replica, roundMs: number): Promise<Result> {
     const { page } = target;
-    const isReadable = page !== null && !('reason' in page);
-    const scrape = isReadable
-      ? await replica.scrape(page, this.#tools.readPage, roundMs)
-      : { samples: null, obstacle: page };
-    return { ...scrape, target: { ...target, isRunning: page !== null }, replica };
+    const about = { target: { ...target, isRunning: page !== null }, replica };
+    if (page === null || 'reason' in page) return { ...about, samples: null, obstacle: page };
+    const copy = this.#exported?.readerFor(target) ?? null;
+    const scrape = await replica.scrape(page, this.#tools.readPage, roundMs, copy);
+    const cut = copy !== null && scrape.isCopied === true ? this.#exported?.take(target, copy, roundMs) : null;
+    return { ...about, ...scrape, obstacle: cut ?? scrape.obstacle };
   }
 }

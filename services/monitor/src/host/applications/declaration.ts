@@ -33,7 +33,7 @@ export function readDeclaration(
   ports: PodEndpoint['ports'],
   followsPrometheus: boolean,
 ): Result<Declaration> | null {
-  const isScraped = followsPrometheus && labels['prometheus.io/scrape']?.trim().toLowerCase() === 'true';
+  const isScraped = followsPrometheus && asksPrometheus(labels);
   // In a list of labels, Compose takes the quotation marks around a value as a part of that value.
   const text = labels[metricsLabel]?.replace(/^\s*(["'])(.*)\1\s*$/s, '$2') ?? (isScraped ? 'on' : 'off');
   if (text.length > maxMetricsLabelLength)
@@ -49,6 +49,10 @@ export function readDeclaration(
   if (!selection.every((name) => selectionPattern.test(name)))
     return failure(`in ${metricsLabel}, only names of metrics may follow the port`);
   return { ok: true, value: { port, path, selection } };
+}
+
+export function asksPrometheus(labels: MetricsLabels): boolean {
+  return labels['prometheus.io/scrape']?.trim().toLowerCase() === 'true';
 }
 
 export function matchesName(pattern: string, name: string): boolean {

@@ -11,7 +11,7 @@
  * under `history`. The programs on the library that this node has adopted are stored in the same way (programs.ts).
  */
 import { signingInput } from '@starling/gossip/format';
-import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
+import { readBoolean, readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records';
 import { settingNames } from '../../manifest.ts';
 import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
@@ -26,7 +26,7 @@ import { probeSettings } from '../../platform/probes/settings.ts';
 import { Applications } from './applications.ts';
 import { findContainerTargets } from './container-targets.ts';
 import { findPodTargets } from './pod-targets.ts';
-import { Programs } from './programs.ts';
+import { Programs, publishedNamesByPod } from './programs.ts';
 import { scrapeIntervalMs } from './rising-total.ts';
 import type { Obstacle, Target } from './target.ts';
 
@@ -40,6 +40,12 @@ const settings = {
     'labelled',
     readOneOf('labelled', 'prometheus', 'off'),
     'Which containers and pods of this machine the node asks for their metrics, which every member can then chart. `labelled`: those with `starling.metrics`. `prometheus`: also those with `prometheus.io/scrape: "true"`.',
+  ),
+  exportsAppMetrics: setting(
+    settingNames.exportAppMetrics,
+    'false',
+    readBoolean,
+    'With `APP_METRICS`: the node\'s own `/metrics`, which has no login, also serves the whole pages of these containers and pods, with masked labels. A pod with `prometheus.io/scrape: "true"` is left out.',
   ),
 } as const;
 
@@ -66,6 +72,7 @@ export const appMetricsFeature: Feature<typeof settings, OwnNeeds> = {
         return [...(scraping?.applications.series() ?? []), ...ofPrograms];
       },
       readings: () => scraping?.applications.readings() ?? [],
+      exportedSeries: () => scraping?.applications.exportedSeries() ?? [],
       stop: () => scraping?.watch?.stop(),
     };
   },
@@ -77,7 +84,7 @@ function startScraping(
   onRound: () => void,
 ): { readonly applications: Applications; readonly watch: OwnPodWatch | undefined } | null {
   const { machine, scheduler, probes, clock } = context;
-  const { appMetrics, consumers } = context.settings;
+  const { appMetrics, consumers, exportsAppMetrics: exportsPages } = context.settings;
   const readPage = probes.readPage?.bind(probes);
   if (appMetrics === 'off')
     noteBlindSpot(context, 'metrics of applications', 'STARLING_APP_METRICS=off', 'switched-off');
@@ -87,7 +94,7 @@ function startScraping(
   if (watch === undefined && !hasContainers) return null;
   // An Ed25519 signature is the same after each restart, and this signature never leaves the node.
   const labelSecret = context.self.sign(signingInput('starling/label/1', new Uint8Array()));
-  const applications = new Applications({ readPage, clock, labelSecret });
+  const applications = new Applications({ readPage, clock, labelSecret, exportsPages });
   scheduler.every(scrapeIntervalMs, async () => {
     await applications.scrape(await findTargets(context, hasContainers, watch));
     onRound();
@@ -110,7 +117,8 @@ async function findTargets(context: Context, hasContainers: boolean, watch?: Own
     const runsHere = (uid: string): boolean =>
       (machine.inventory(scanIntervalMs).workloads() ?? []).some(({ podUid }) => podUid === uid);
     const isWatchedNamespace = namespaceFilter(workloadNamespaces);
-    targets.push(...findPodTargets({ watch, isWatchedNamespace, runsHere }, followsPrometheus));
+    const publishedNamesOf = publishedNamesByPod(context.network);
+    targets.push(...findPodTargets({ watch, isWatchedNamespace, runsHere, publishedNamesOf }, followsPrometheus));
     noteBlindSpot(context, 'metrics of pods', watch.isForbidden() ? 'no right to list pods' : null, 'no-right');
   }
   const switchedOff: Obstacle = { reason: 'switched-off', text: 'STARLING_PROBES=false' };

@@ -1,7 +1,7 @@
 /** Finds the pods of this machine that offer metrics, and decides whether the address of each pod is still its own. */
 import { workloadOfPod } from '@starling/contract';
 import type { OwnPod, OwnPodWatch } from '../../platform/kubernetes/cluster.ts';
-import { type Declaration, readDeclaration } from './declaration.ts';
+import { asksPrometheus, type Declaration, readDeclaration } from './declaration.ts';
 import { badLabel, type Target, unreadable } from './target.ts';
 
 export interface PodSources {
@@ -9,6 +9,8 @@ export interface PodSources {
   readonly isWatchedNamespace: (namespace: string) => boolean;
   /** Returns true if the pod has a control group on this machine. */
   readonly runsHere: (uid: string) => boolean;
+  /** Returns the names of the metrics that a pod publishes through the library. */
+  readonly publishedNamesOf?: (pod: string) => ReadonlySet<string> | undefined;
 }
 
 export function findPodTargets(sources: PodSources, followsPrometheus: boolean): Target[] {
@@ -18,11 +20,16 @@ export function findPodTargets(sources: PodSources, followsPrometheus: boolean):
     const declaration = metricsLabels && isWanted ? readDeclaration(metricsLabels, ports, followsPrometheus) : null;
     if (declaration === null) return [];
     const page = declaration.ok ? pageOf(pod, declaration.value, sources) : badLabel(declaration.reason);
-    return { id: uid, name, service: workloadOfPod(name), isReady, page };
+    const isScrapedDirectly = asksPrometheus(metricsLabels ?? {});
+    return { id: uid, name, service: workloadOfPod(name), isPod: true, isScrapedDirectly, isReady, page };
   });
 }
 
-function pageOf(pod: OwnPod, declaration: Declaration, { watch, runsHere }: PodSources): Target['page'] {
+function pageOf(
+  pod: OwnPod,
+  declaration: Declaration,
+  { watch, runsHere, publishedNamesOf }: PodSources,
+): Target['page'] {
   const { uid, address, ports, usesHostNetwork } = pod;
   if (address === null || pod.phase !== 'running') return null;
   // The scheduler reserves the declared ports of such a pod. Any other port may belong to the kubelet or to another pod.
@@ -36,5 +43,6 @@ function pageOf(pod: OwnPod, declaration: Declaration, { watch, runsHere }: PodS
     return holder?.uid === uid && holder.phase === 'running' && rival === undefined;
   };
   // After a reboot, the status of a pod keeps an address that another pod may already have.
-  return isStillOwn() ? { ...declaration, address, isStillOwn } : unreadable('another pod claims its address');
+  if (!isStillOwn()) return unreadable('another pod claims its address');
+  return { ...declaration, address, isStillOwn, publishedNames: publishedNamesOf?.(pod.name) };
 }

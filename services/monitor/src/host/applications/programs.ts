@@ -3,7 +3,8 @@
  * with numbered replicas and marked restarts.
  */
 import { type NodeStatus, replicaOfProgram } from '@starling/contract';
-import { type MetricDefinition, metricId } from '@starling/gossip';
+import { flatSeriesOf, type MetricDefinition, metricId, type NodeId } from '@starling/gossip';
+import type { KnownNetwork } from '@starling/telemetry/feature';
 import { programLabel, type SeriesReading } from '@starling/telemetry/records';
 import { ProgramReader, type ProgramSources, type ProgramTotals } from '../../core/rules/programs/program-reader.ts';
 import { type ReplicaState, type Result, Services } from './application.ts';
@@ -46,6 +47,21 @@ export class Programs {
     }
     return this.#services.series(nowMs);
   }
+}
+
+/** Returns a function that gives the names in the snapshot of a pod's program, or undefined if the pod has no snapshot. */
+export function publishedNamesByPod(
+  network: Pick<KnownNetwork, 'statuses' | 'snapshotOf'>,
+): (pod: string) => ReadonlySet<string> | undefined {
+  let ids: ReadonlyMap<string | undefined, NodeId> | undefined;
+  return (pod) => {
+    ids ??= new Map(network.statuses().map((member) => [member.pod, member.id]));
+    const id = ids.get(pod);
+    const metrics = id === undefined ? undefined : network.snapshotOf(id)?.metrics();
+    return (
+      metrics && new Set(metrics.flatMap((metric) => [metric.name, ...flatSeriesOf(metric).map(({ name }) => name)]))
+    );
+  };
 }
 
 function runIdOf(program: NodeStatus): string {

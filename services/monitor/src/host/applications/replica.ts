@@ -7,7 +7,7 @@ import type { Sample } from './combined-series.ts';
 import { matchesName } from './declaration.ts';
 import { type PageReading, type PageTotal, ReplicaCounters } from './replica-counters.ts';
 import type { SeriesNames } from './series-names.ts';
-import { type Obstacle, type Page, unreadable } from './target.ts';
+import { isSelected, type Obstacle, type Page, unreadable } from './target.ts';
 
 /** `samples` is null if the page could not be read. An obstacle beside samples says why some series are left out. */
 export interface Scrape {
@@ -17,6 +17,8 @@ export interface Scrape {
   readonly cutMetrics?: readonly string[];
   /** True if the counters of the page do not continue the counters of the previous page. */
   readonly lacksEvents?: boolean;
+  /** True if the second reader has got the page to its end, or to that reader's limit. */
+  readonly isCopied?: boolean;
 }
 
 interface PageValues {
@@ -54,21 +56,29 @@ export class Replica {
     return this.#known !== null;
   }
 
-  /** @param roundMs the monotonic time at which the round began */
-  async scrape(page: Page, readPage: NonNullable<Probes['readPage']>, roundMs: number): Promise<Scrape> {
+  /**
+   * @param roundMs the monotonic time at which the round began
+   * @param copy a second reader of the page, which has limits of its own
+   */
+  async scrape(
+    page: Page,
+    readPage: NonNullable<Probes['readPage']>,
+    roundMs: number,
+    copy: TextReader | null,
+  ): Promise<Scrape> {
     const { address, port, path, selection } = page;
     const unmatched = new Set(selection);
-    const isSelected = (name: string): boolean => {
-      const matching = selection.filter((pattern) => matchesName(pattern, name));
-      for (const pattern of matching) unmatched.delete(pattern);
-      return selection.length === 0 || matching.length > 0;
-    };
-    const reader = new TextReader(isSelected, pageLimits);
-    const onText = (text: string): boolean => reader.write(Buffer.from(text, 'latin1'));
+    const reader = new TextReader((name) => {
+      for (const pattern of unmatched) if (matchesName(pattern, name)) unmatched.delete(pattern);
+      return isSelected(page, name);
+    }, pageLimits);
+    const readers = copy === null ? [reader] : [reader, copy];
+    const onText = (text: string): boolean =>
+      readers.map((one) => one.write(Buffer.from(text, 'latin1'))).includes(true);
     const failure = await readPage({ address, port, path, timeoutMs, onText });
     if (!page.isStillOwn()) return { samples: null, obstacle: null };
     if (failure !== null && !reader.isFull) return { samples: null, obstacle: describeFailure(page, failure) };
-    if (!reader.isFull) reader.end(true);
+    for (const one of failure === null ? readers : []) if (!one.isFull) one.end(true);
     const { series, error } = reader.result();
     const limit = describeLimit(reader.reachedLimit);
     if (series.length === 0 && error !== undefined)
@@ -82,7 +92,9 @@ export class Replica {
     // A limit ends the reading in the middle of the last metric.
     const lastNames = series.slice(limit === null ? series.length : -1).map(({ name }) => name);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
-    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], lacksEvents: this.#counters.lacksEvents };
+    const { lacksEvents } = this.#counters;
+    const isCopied = failure === null || copy?.isFull === true;
+    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], lacksEvents, isCopied };
   }
 
   #take(series: readonly PrometheusSeries[], reading: PageReading): TakenPage {
