@@ -1,5 +1,5 @@
 /** The numbers of programs that embed the network, as a chat, Prometheus and the command line show them. */
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { expect } from 'vitest';
 import { adoptionsOf } from '../../services/monitor/src/core/rules/programs/adoptions.ts';
 import type { Network } from '../../services/network/src/library/api.ts';
@@ -128,5 +128,84 @@ story(
     await fleet.run('3s');
     const ofShop = await fleet.api('getTrace', { query: { origin: 'shop' } });
     expect(ofShop.trace).toMatchObject({ origin: id, arrivals: [{}, {}], unreported: [] });
+  },
+);
+
+const ofShop = { STARLING_EPHEMERAL: 'true', STARLING_LABELS: 'service=shop' };
+
+/** A replica with 160 counters, which is more than a sample holds. Each route gets a tenth of a request each second. */
+function webReplica(fleet: Fleet, name: string): MachineSpec {
+  return program(
+    name,
+    (network) => {
+      const registry = new Registry();
+      let countedUntilMs = fleet.nowMs;
+      new Histogram({
+        name: 'request_seconds',
+        help: 'Durations',
+        labelNames: ['route'],
+        registers: [registry],
+        collect() {
+          for (; countedUntilMs + 125 <= fleet.nowMs; countedUntilMs += 125)
+            this.observe({ route: `/${Math.floor(countedUntilMs / 125) % 80}` }, 0.2);
+        },
+      });
+      network.metricsFrom(registry);
+    },
+    ofShop,
+  );
+}
+
+story(
+  'rollouts reuse the series of a service, which has its whole rate, and shade no other chart',
+  { machines: hosts(1), warmUp: '2m' },
+  async ({ fleet }) => {
+    const namesOf = (rollout: number): string[] => ['a', 'b'].map((id) => `shop-${rollout}${id}`);
+    for (let rollout = 0; rollout < 4; rollout++) {
+      for (const name of namesOf(rollout)) fleet.add(webReplica(fleet, name));
+      await fleet.run('10s');
+      for (const name of rollout === 0 ? [] : namesOf(rollout - 1)) fleet.machine(name).node.stop();
+      await fleet.run(rollout === 3 ? '6m' : '2m');
+    }
+    const chart = (query: Record<string, string>) =>
+      fleet.api('getSeries', { query: { from: '15m', metric: 'request_seconds_count', ...query } });
+    const { lines, incomplete, from } = await chart({ by: 'service' });
+    expect(lines).toMatchObject([{ name: 'shop' }]);
+    expect(lines[0]?.series).toBeLessThanOrEqual(4 * 80);
+    const isMarked = (step: number): boolean => {
+      const atMs = Date.parse(from) + 60_000 * (step + 0.5);
+      return incomplete.some((span) => Date.parse(span.from) <= atMs && atMs < Date.parse(span.to));
+    };
+    const unmarked = (lines[0]?.values ?? []).slice(0, -1).filter((value, step) => value !== null && !isMarked(step));
+    expect(unmarked.length).toBeGreaterThanOrEqual(3);
+    expect(unmarked).toEqual(unmarked.map(() => expect.closeTo(16, 0)));
+    expect((await chart({ by: 'machine' })).lines).toMatchObject([{ name: 'shop' }]);
+    expect((await chart({ metric: 'system.memory.utilization', from: '10m' })).incomplete).toEqual([]);
+  },
+);
+
+const failures = { metric: 'failed_total', measure: 'increase', over: '2m', above: 0, optional: true };
+
+story(
+  'a rule sees the first total of a late counter beyond the sample, and may name its service or its program',
+  {
+    machines: hosts(2),
+    policy: {
+      rules: {
+        'of-service': { ...failures, where: { service: 'shop' }, text: '{value} payments of {service} failed' },
+        'of-program': { ...failures, where: { 'starling.program': 'shop-*' }, text: '{value} failures' },
+        'of-other': { ...failures, where: { service: 'blog' }, text: 'blog fails' },
+      },
+    },
+  },
+  async ({ fleet, untilFindings }) => {
+    const registry = new Registry();
+    const failed = new Counter({ name: 'failed_total', help: 'Failures', labelNames: ['code'], registers: [registry] });
+    for (let code = 0; code < 200; code++) failed.inc({ code }, 12);
+    fleet.add(program('shop-1', (network) => network.metricsFrom(registry), ofShop));
+    await fleet.run('3m');
+    expect(fleet.sentences()).toEqual([]);
+    failed.inc({ code: 500 }, 1_500);
+    await untilFindings([/^shop-1: 1,?500 failures/, /^shop-1: 1,?500 payments of shop failed/], { limit: '90s' });
   },
 );
