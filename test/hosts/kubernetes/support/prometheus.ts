@@ -39,6 +39,13 @@ export async function query(expression: string): Promise<readonly Readonly<Recor
   return (await ask<{ result: { metric: Record<string, string> }[] }>(path)).result.map(({ metric }) => metric);
 }
 
+/** Returns the value of the first series that an instant query finds. */
+export async function queryValue(expression: string): Promise<number | undefined> {
+  const path = `query?${new URLSearchParams({ query: expression })}`;
+  const [first] = (await ask<{ result: { value: [time: number, value: string] }[] }>(path)).result;
+  return first && Number(first.value[1]);
+}
+
 /**
  * Returns the sorted names of the machines that Prometheus has seen up since a time. Without that time, the series of an
  * earlier installation in the same namespace would count for five more minutes.
