@@ -235,6 +235,7 @@ export const stages: readonly Stage[] = [
       onCluster('telemetry-only'),
       onCluster('programs'),
       onCluster('guest'),
+      onCluster('services'),
       // This file cuts the power of a machine, and uses both versions of Helm.
       onCluster('manual'),
     ],

@@ -451,7 +451,7 @@ certificates:
   requireCertManager: true
 
 monitoring:
-  # -- Everything for the Prometheus Operator and Grafana: `podMonitor`, `networkMonitor`, `rules` and `dashboard`. Prometheus then stores the metrics of each machine once, from the scrape of the network
+  # -- Everything for the Prometheus Operator and Grafana: `podMonitor`, `networkMonitor`, `rules` and `dashboard`. Prometheus then stores the metrics of each machine once, from the scrape of the network. The nodes' metrics port, which has no login, then also serves the series of annotated pods
   enabled: false
   # -- Labels of the monitors and the rules; kube-prometheus-stack selects only objects with `release: <its release>`
   labels: {}

@@ -54,6 +54,12 @@ describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, ()
     return (rules as { alert?: string; annotations?: Record<string, string> }[]).filter(({ alert }) => alert);
   };
 
+  it('lets the nodes serve the pages of annotated pods, which they do not by default', () => {
+    const exportsPages = (args: string[]): boolean =>
+      JSON.stringify(findObject(objects(args), 'DaemonSet')).includes('"STARLING_EXPORT_APP_METRICS","value":"true"');
+    expect([exportsPages(options), exportsPages([])]).toEqual([true, false]);
+  });
+
   it('creates the monitors, the rules and the dashboards, with the labels that Prometheus selects', () => {
     const created = objects(options).filter(
       ({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] === 'monitoring',
