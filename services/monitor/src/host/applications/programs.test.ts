@@ -1,0 +1,70 @@
+import type { NodeStatus } from '@starling/contract';
+import { beforeEach, expect, it } from 'vitest';
+import { SeriesRecorder } from '../../../../telemetry/src/past/store/series-recorder.ts';
+import type { ProgramSources } from '../../core/rules/programs/program-reader.ts';
+import { Programs } from './programs.ts';
+
+let snapshots: Map<string, object>;
+let programs: Programs;
+let recorder: SeriesRecorder;
+
+beforeEach(() => {
+  snapshots = new Map();
+  const network = { node: () => null, snapshotOf: (id: string) => snapshots.get(id), publishesSnapshots: () => true };
+  programs = new Programs(network as unknown as ProgramSources);
+  recorder = new SeriesRecorder();
+});
+
+function publish(id: string, second: number, totals: Record<string, number>, omitted: string[] = []): void {
+  const metrics = Object.entries(totals).map(([name, value]) => ({
+    name,
+    unit: '1',
+    type: 'counter',
+    series: [{ labels: {}, value }],
+  }));
+  snapshots.set(id, {
+    incarnation: 1,
+    readAtMs: 1_000 * second,
+    omitted: { count: omitted.length, names: omitted },
+    unread: { count: 0, names: [] },
+    metrics: () => metrics,
+  });
+}
+
+/** Returns each new rate with the time that it covers, and with the number of its replica. */
+function measure(second: number, ...ids: string[]): string[] {
+  const adopted = ids.map((id) => ({ id, name: id, incarnation: 1, state: 'alive', labels: { service: 'shop' } }));
+  return recorder
+    .measure(programs.series(adopted as unknown as NodeStatus[], 1_000 * second), 1_000 * second, true)
+    .map(
+      ({ metric, value, seconds }) =>
+        `${metric.name} #${metric.attributes['starling.replica_number'] ?? 1}: ${value}/s for ${seconds} s`,
+    );
+}
+
+it('a counter has its exact rate at any pace of the snapshots, up to the stop of its program', () => {
+  publish('a', 0, { orders: 5_000 });
+  expect([measure(7, 'a'), measure(22, 'a')]).toEqual([[], []]);
+  publish('a', 60, { orders: 5_600 });
+  expect([measure(67, 'a'), measure(82, 'a')]).toEqual([['orders #1: 10/s for 60 s'], []]);
+  publish('a', 90, { orders: 6_200 });
+  expect([measure(97), measure(112), measure(127)]).toEqual([['orders #1: 20/s for 30 s'], [], []]);
+  expect(recorder.gaps.interruptedSources).toEqual(new Set(['app shop']));
+});
+
+it('a counter that appears in the last snapshot counts from zero, unless the snapshot before had left its metric out', () => {
+  publish('a', 0, {}, ['large']);
+  measure(7, 'a');
+  publish('a', 20, { failures: 2_000, large: 9e6 });
+  expect([measure(22), measure(37), measure(52)].flat()).toEqual(['failures #1: 100/s for 20 s']);
+});
+
+it('a replica that takes over a number continues with its own rate', () => {
+  publish('a', 0, { orders: 0 });
+  publish('b', 5, { orders: 0 });
+  measure(7, 'a', 'b');
+  publish('a', 20, { orders: 200 });
+  const rates = [measure(22, 'b'), measure(37, 'b'), measure(52, 'b')];
+  publish('b', 65, { orders: 1_800 });
+  expect([...rates, measure(67, 'b')].flat()).toEqual(['orders #1: 10/s for 20 s', 'orders #1: 30/s for 45 s']);
+});
