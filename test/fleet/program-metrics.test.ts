@@ -206,6 +206,6 @@ story(
     await fleet.run('3m');
     expect(fleet.sentences()).toEqual([]);
     failed.inc({ code: 500 }, 1_500);
-    await untilFindings([/^shop-1: 1,?500 failures/, /^shop-1: 1,?500 payments of shop failed/], { limit: '90s' });
+    await untilFindings([/^shop-1: 1\.50 k failures/, /^shop-1: 1\.50 k payments of shop failed/], { limit: '70s' });
   },
 );

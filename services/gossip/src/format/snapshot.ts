@@ -66,7 +66,7 @@ export function missingMetricsOf(names: readonly string[]): MissingMetrics {
 }
 
 /** Returns true if the origin may have series of this metric that the snapshot lacks. */
-export function mayLackMetric({ omitted, unread }: SnapshotHeader, name: string): boolean {
+export function mayLackMetric({ omitted, unread }: Pick<SnapshotHeader, 'omitted' | 'unread'>, name: string): boolean {
   return [omitted, unread].some(({ count, names }) => count > names.length || names.includes(listedName(name)));
 }
 

@@ -20,6 +20,11 @@ export class NewCounters {
   /** The counters that were new in the previous round, by id. */
   #firstReads = new Map<string, FirstRead>();
 
+  /** True if the last round has given a counter the value 0 in the place of its first total. */
+  get holdsFirstTotals(): boolean {
+    return this.#firstReads.size > 0;
+  }
+
   /**
    * Returns the measurements of one round, with the time of each counter. A new counter has the value 0 at the time of the
    * last whole reading, so that the next round shows its increase without a spike.

@@ -39,9 +39,14 @@ export class ProgramEvaluation {
     this.entry = entry;
   }
 
+  /** True if a new counter needs a second evaluation of the same numbers. */
+  get holdsFirstTotals(): boolean {
+    return this.#readings?.holdsFirstTotals === true;
+  }
+
   /**
    * Returns how the conditions have changed, or null if `entry` is unchanged.
-   * @param sampledAt when the program took the sample, by this node's clocks
+   * @param sampledAt when the program sent the sample or snapshot, by this node's clocks
    */
   onSample(
     program: Program & Pick<NodeStatus, 'ageSeconds'>,

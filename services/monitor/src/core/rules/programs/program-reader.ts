@@ -12,10 +12,9 @@ import {
   type NodeId,
   unitOfName,
 } from '@starling/gossip';
-import type { KnownNetwork } from '@starling/telemetry/feature';
+import type { KnownNetwork, ReceivedSnapshot } from '@starling/telemetry/feature';
 
 export type ProgramSources = Pick<KnownNetwork, 'node' | 'metrics' | 'snapshotOf' | 'publishesSnapshots'>;
-type Snapshot = NonNullable<ReturnType<ProgramSources['snapshotOf']>>;
 
 export interface ProgramValue {
   readonly metric: MetricDefinition;
@@ -40,7 +39,7 @@ export class ProgramReader {
   readonly #network: ProgramSources;
   readonly #id: NodeId;
   readonly #incarnation: number;
-  #snapshot: Snapshot | undefined;
+  #snapshot: ReceivedSnapshot | undefined;
   /** The gauges of the snapshot that no sample has had since, by id. */
   #snapshotGauges = new Map<string, ProgramValue>();
   #totals: ProgramTotals | undefined;
@@ -66,7 +65,7 @@ export class ProgramReader {
     return { gauges: [...sampled, ...this.#snapshotGauges.values()], totals: this.#totals };
   }
 
-  #takeSnapshot(snapshot: Snapshot): void {
+  #takeSnapshot(snapshot: ReceivedSnapshot): void {
     const previous = this.#snapshot;
     const series = snapshot.metrics().flatMap((family) => {
       const hasPast = previous === undefined || mayLackMetric(previous, family.name);

@@ -24,6 +24,11 @@ export class ProgramReadings {
     this.#reader = new ProgramReader(network, program);
   }
 
+  /** True if the last readings have had the zero of a new counter, so that the next readings have its total. */
+  get holdsFirstTotals(): boolean {
+    return this.#newCounters.holdsFirstTotals;
+  }
+
   /** Returns the series of the metrics that the rules name. */
   read(nowMs: number): Reading[] {
     if (Object.keys(this.#rules).length === 0) return [];

@@ -20,6 +20,7 @@ import {
   toHex,
 } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
+import type { ReceivedSnapshot } from '@starling/telemetry/feature';
 import {
   decodeStored,
   encodeWithin,
@@ -58,6 +59,7 @@ export class ProgramRules {
   readonly #startedAtMs: number;
   /** By the key of the program. */
   readonly #adopted = new Map<string, ProgramEvaluation>();
+  readonly #evaluated = new WeakSet<ReceivedSnapshot>();
   #plannedReview: Task | null = null;
 
   constructor(context: Context, state: State<readonly ProgramEntry[]>) {
@@ -74,9 +76,16 @@ export class ProgramRules {
     if (event.type === 'member-changed' && (event.state === 'failed' || event.state === 'left'))
       this.#plannedReview ??= this.#context.scheduler.after(reviewDelayMs, () => this.review());
     if (event.type !== 'bundle-merged' || this.#adopted.size === 0 || event.path === 'restored') return;
-    if (!event.kinds.includes(kinds.sample)) return;
     const { origin, ageMs } = event;
-    this.#evaluate(origin, { monotonicMs: now.monotonicMs - ageMs, wallMs: now.wallMs - ageMs });
+    const evaluation = this.#adopted.get(programKeyOf(origin));
+    if (evaluation === undefined) return;
+    const snapshot = this.#context.network.snapshotOf(origin);
+    if (!event.kinds.includes(kinds.sample) && (snapshot === undefined || this.#evaluated.has(snapshot))) return;
+    if (snapshot !== undefined) this.#evaluated.add(snapshot);
+    const ago = (ms: number): Now => ({ monotonicMs: now.monotonicMs - ms, wallMs: now.wallMs - ms });
+    this.#evaluate(origin, evaluation, ago(ageMs));
+    // The next sample of an idle program may take a minute.
+    if (evaluation.holdsFirstTotals) this.#evaluate(origin, evaluation, ago(ageMs - 1));
   }
 
   /** Adopts the programs that have no running node, and gives up the programs that are gone or have another node. */
@@ -127,7 +136,8 @@ export class ProgramRules {
     const orphans = programs.filter(({ id, state }) => {
       const adoption = adoptions.get(id);
       if (state !== 'alive' || this.#adopted.has(programKeyOf(id))) return false;
-      return adoption === undefined ? Object.keys(network.metrics([id])).length > 0 : !isPresent(adoption.node);
+      if (adoption !== undefined) return !isPresent(adoption.node);
+      return network.snapshotOf(id) !== undefined || Object.keys(network.metrics([id])).length > 0;
     });
     if (orphans.length === 0) return false;
     const outdated = new Set(nodesWithout(programConditionsKind.number));
@@ -143,11 +153,10 @@ export class ProgramRules {
     return own.length > 0;
   }
 
-  #evaluate(id: NodeId, sampledAt: Now): void {
+  #evaluate(id: NodeId, evaluation: ProgramEvaluation, sampledAt: Now): void {
     const { network, policy, log } = this.#context;
-    const evaluation = this.#adopted.get(programKeyOf(id));
-    const program = evaluation && network.node(id);
-    if (!evaluation || !program) return;
+    const program = network.node(id);
+    if (program === null) return;
     const changes = evaluation.onSample(program, policy(), network, sampledAt);
     if (changes === null) return;
     for (const { id: condition, text } of changes.begun) log.warn({ program: program.name, condition }, text);
