@@ -8,7 +8,7 @@ export {
   networkExposition,
 } from '../prometheus/network-exposition.ts';
 export { createMetrics, type Metrics } from '../prometheus/process-metrics.ts';
-export type { Labels } from '../prometheus/prometheus-names.ts';
+export { type Labels, toLabels } from '../prometheus/prometheus-names.ts';
 export { ScrapeIntervals } from '../prometheus/scrape-intervals.ts';
 export { nodeExposition, nodeMetricsPath, scrapeTargets } from '../prometheus/scrape-targets.ts';
 export { ServedValues } from '../prometheus/served-values.ts';

@@ -195,7 +195,7 @@ export interface RunningFeature {
    * rule can name them. The hook is called with each full measurement, so it should return values that it already has.
    */
   readonly series?: () => readonly SeriesReading[];
-  /** Returns series that only this node's own `/metrics` serves. Called with each scrape of that page. */
+  /** Returns series that only this node's own `/metrics` serves, without the node's labels. Called with each scrape. */
   readonly exportedSeries?: () => readonly OriginalSeries[];
   /** Called with what the recorder has made of each measurement. The values are valid only during the call. */
   readonly onRecorded?: (values: readonly RecordedValue[], isComplete: boolean, gaps?: MeasurementGaps) => void;

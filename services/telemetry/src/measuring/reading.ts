@@ -31,8 +31,6 @@ export interface RankedReading extends Reading {
 
 export interface OriginalSeries extends Pick<PrometheusSeries, 'name' | 'labels' | 'type' | 'family' | 'value'> {
   readonly timestampMs?: number;
-  /** The labels of the container or pod that has the series. They take the place of the node's labels. */
-  readonly owner?: PrometheusSeries['labels'];
 }
 
 /** For a mount or sensor that exists but cannot be measured. Without its series, a condition would end as if it were gone. */

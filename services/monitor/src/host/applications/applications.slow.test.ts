@@ -459,13 +459,19 @@ it('a late measurement is marked if a replica has changed since the previous mea
   ]);
 });
 
+/** Returns the series for Prometheus, without the labels of their pod. */
 const exported = () =>
-  applications.exportedSeries().map(({ name, labels, value }) => `${metricId({ name, attributes: labels })} ${value}`);
+  applications
+    .exportedSeries()
+    .map(({ name, labels: { service, starling_replica, namespace, pod, ...own }, value }) => {
+      expect([service, starling_replica, namespace, pod]).toEqual(['shop/web', 'shop/a', 'shop', 'a']);
+      return `${metricId({ name, attributes: own })} ${value}`;
+    });
 const pod = (name: string): Target => ({ ...target(name), name: `shop/${name}`, isPod: true });
 
 it('Prometheus gets a whole page with masked labels, and its counters for two more minutes', async () => {
   const peer = 'peer="10.1.2.3"';
-  const page = `busy{service="bank"} 2\n# TYPE wait histogram\nwait_bucket{${peer},le="1.0e-05"} 3\nwait_count{${peer}} 3\n`;
+  const page = `busy{service="bank",job="x"} 2\n# TYPE wait histogram\nwait_bucket{${peer},le="1.0e-05"} 3\nwait_count{${peer}} 3\n`;
   pages = { a: page, direct: page };
   await rounds([pod('a')]);
   expect(exported()).toEqual([]);
@@ -476,13 +482,7 @@ it('Prometheus gets a whole page with masked labels, and its counters for two mo
     expect.stringMatching(/^wait_bucket\{le="1.0e-05",peer="ADDRESS \(\w+\)"\} 3$/),
     expect.stringMatching(/^wait_count\{peer="ADDRESS \(\w+\)"\} 3$/),
   ];
-  expect(exported()).toEqual(['busy{exported_service="bank"} 2', ...counters]);
-  expect(applications.exportedSeries()[0]?.owner).toEqual({
-    service: 'shop/web',
-    'starling.replica': 'shop/a',
-    namespace: 'shop',
-    pod: 'a',
-  });
+  expect(exported()).toEqual(['busy{exported_job="x",exported_service="bank"} 2', ...counters]);
   await rounds([], 6);
   expect(exported()).toEqual(counters);
   await rounds([], 2);

@@ -5,21 +5,22 @@
 import { labelsOfReplica } from '@starling/contract';
 import { metricId } from '@starling/gossip';
 import { type OriginalSeries, type PrometheusSeries, TextReader } from '@starling/telemetry/machine';
+import { type Labels, toLabels } from '@starling/telemetry/prometheus';
 import { pageLimits } from './replica.ts';
 import { scrapeIntervalMs } from './rising-total.ts';
 import { SeriesNames } from './series-names.ts';
 import { isSelected, type Obstacle, type Page, type Target } from './target.ts';
 
-type Labels = PrometheusSeries['labels'];
-
 const limits = { seriesOfOne: 10_000, seriesOfAll: 50_000, charactersOfSeries: 250 } as const;
 /** A counter outlasts its page, so that a Prometheus with an interval of a minute still gets the last total. */
 const servedMs = { gauge: 2 * scrapeIntervalMs, counter: 120_000 } as const;
+/** Prometheus honors the labels of this page, so an application must not set the labels of a pod or of a target. */
+const takenLabels = ['starling_replica', 'namespace', 'pod', 'job', 'instance', 'kubernetes_node'];
 const boundLabels = { bucket: 'le', quantile: 'quantile', creation: '' } as const;
 
 interface ExportedPage {
   readonly series: readonly OriginalSeries[];
-  /** The masked labels by the names and labels on the page, since masking is costly. Null for an invalid series. */
+  /** The served labels by the names and labels on the page, since masking is costly. Null for an invalid series. */
   readonly masked: ReadonlyMap<string, Labels | null>;
   /** The monotonic time of the request. */
   readonly readAtMs: number;
@@ -61,7 +62,6 @@ export class ExportedPages {
     const { series: lines } = reader.result();
     const masked = new Map<string, Labels | null>();
     const mask = this.#maskerOf(target, masked);
-    const owner = labelsOfReplica({ ...target, isPod: target.isPod === true });
     // A limit ends the reading in the middle of the last metric.
     const cutName = reader.isFull ? lines.at(-1)?.family.name : undefined;
     const invalidNames = new Set<string>();
@@ -69,7 +69,7 @@ export class ExportedPages {
       const { name, type, family, value, detail } = line;
       const labels = mask(line);
       if (labels === null) invalidNames.add(family.name);
-      return labels === null || detail === 'creation' ? [] : { name, type, family, value, labels, owner };
+      return labels === null || detail === 'creation' ? [] : { name, type, family, value, labels };
     });
     const whole = series.filter(({ family }) => family.name !== cutName && !invalidNames.has(family.name));
     this.#pages.set(target.name, { series: whole, masked, readAtMs });
@@ -84,13 +84,17 @@ export class ExportedPages {
   }
 
   /** The buckets of a histogram share one masking, and their bounds stay as they are. */
-  #maskerOf({ name, service }: Target, masked: Map<string, Labels | null>): (line: PrometheusSeries) => Labels | null {
+  #maskerOf(
+    { name, service, isPod = false }: Target,
+    masked: Map<string, Labels | null>,
+  ): (line: PrometheusSeries) => Labels | null {
     const names = new SeriesNames(service, this.#labelSecret);
+    const owner = toLabels(labelsOfReplica({ name, service, isPod }), []);
     const previous = this.#pages.get(name)?.masked;
     const define = (line: PrometheusSeries): Labels | null => {
       const metric = names.define(line);
       if (typeof metric === 'string') return null;
-      return Object.fromEntries(Object.entries(metric.attributes).filter(([label]) => label !== 'service'));
+      return { ...toLabels(metric.attributes, takenLabels), ...owner };
     };
     return (line) => {
       const boundLabel = line.detail === undefined ? '' : boundLabels[line.detail];
