@@ -22,7 +22,7 @@ story(
   {
     machines: [
       { name: 'pi', isSender: true },
-      { name: 'nas', settings, prepare },
+      { name: 'nas', settings: { ...settings, STARLING_EXPORT_APP_METRICS: 'true' }, prepare },
     ],
   },
   async ({ fleet, starling, expectMessages }) => {
@@ -47,6 +47,9 @@ story(
       fleet.api('getSeries', { query: { metric, by: 'service', from: '10m', statistic: 'max' }, from: 'pi' });
     const orders = await chart('orders_total');
     expect(orders.lines[0]?.values.at(-2)).toBeCloseTo(2, 1);
+    expect(await fleet.machine('nas').node.metricsPort?.registry.metrics()).toMatch(
+      /^queue_length\{service="shop\/web",starling_replica="[^"]+"\} 218$/m,
+    );
     expect(JSON.stringify(await fleet.api('listNodes'))).not.toContain('queue_length');
     expect((await starling('doctor')).output).toMatch(
       /metrics of shop\/db.*must begin with a port.*Correct the label/s,

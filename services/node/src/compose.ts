@@ -171,6 +171,7 @@ async function startServices(
     member,
     api,
     measuring,
+    features,
     checks: () => checks?.() ?? [],
   });
 

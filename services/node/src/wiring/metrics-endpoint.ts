@@ -2,6 +2,7 @@
 import type { NodeSummary } from '@starling/contract';
 import type { MetricsPort } from '@starling/http';
 import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
+import type { RunningFeatures } from '@starling/telemetry/feature';
 import {
   checkExposition,
   createMetrics,
@@ -32,6 +33,7 @@ export interface StartedParts {
   readonly member: Member;
   readonly api: Api;
   readonly measuring: Measuring;
+  readonly features: Pick<RunningFeatures, 'exportedSeries'>;
   readonly checks: () => readonly ExportedCheck[];
 }
 
@@ -135,6 +137,7 @@ export class MetricsEndpoint {
     return machineExposition(this.#view, this.#freshSelf(), options, {
       userSeries,
       areUserSeriesLocal: isBesideNetwork,
+      localSeries: this.#started?.features.exportedSeries() ?? [],
     });
   }
 
