@@ -11,7 +11,7 @@ import type { Recap } from '../past/format/recap.ts';
 import type { Publish, RecordKind } from '../records/record-kind.ts';
 import type { MeasurementGaps, RecordedValue, SeriesReading } from '../past/series.ts';
 import type { ReceivedSnapshot } from '../snapshots/received-snapshots.ts';
-import type { OriginalSeries } from '../measuring/reading.ts';
+import type { PrometheusSeries } from '../measuring/prometheus-text.ts';
 import type { Files } from '../machine/files.ts';
 import type { State, StateDeclaration } from './state.ts';
 import type { NamedFacts } from '../records/conditions.ts';
@@ -196,7 +196,7 @@ export interface RunningFeature {
    */
   readonly series?: () => readonly SeriesReading[];
   /** Returns series that only this node's own `/metrics` serves, without the node's labels. Called with each scrape. */
-  readonly exportedSeries?: () => readonly OriginalSeries[];
+  readonly exportedSeries?: () => readonly Omit<PrometheusSeries, 'line'>[];
   /** Called with what the recorder has made of each measurement. The values are valid only during the call. */
   readonly onRecorded?: (values: readonly RecordedValue[], isComplete: boolean, gaps?: MeasurementGaps) => void;
   /**

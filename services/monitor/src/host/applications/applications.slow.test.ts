@@ -32,14 +32,13 @@ beforeEach(() => {
   startNode();
 });
 
-function startNode(secret = 'web-1', exportsPages = false): void {
+function startNode(secret = 'web-1'): void {
   const tools = { userAgent: 'test', isAllowedAddress: (address: string) => address === '127.0.0.1' };
   // The request to a server that hangs ends sooner than in a node.
   const timeoutOf = (path: string, timeoutMs: number): number => (path === '/hangs' ? 20 : timeoutMs);
   applications = new Applications({
     clock: time,
     labelSecret: Buffer.from(secret),
-    exportsPages,
     readPage: (request) => readPage({ ...request, timeoutMs: timeoutOf(request.path, request.timeoutMs) }, tools),
   });
 }
@@ -457,48 +456,6 @@ it('a late measurement is marked if a replica has changed since the previous mea
     [{ isInterrupted: true }],
     [{ isInterrupted: false }],
   ]);
-});
-
-/** Returns the series for Prometheus, without the labels of their pod. */
-const exported = () =>
-  applications
-    .exportedSeries()
-    .map(({ name, labels: { service, starling_replica, namespace, pod, ...own }, value }) => {
-      expect([service, starling_replica, namespace, pod]).toEqual(['shop/web', 'shop/a', 'shop', 'a']);
-      return `${metricId({ name, attributes: own })} ${value}`;
-    });
-const pod = (name: string): Target => ({ ...target(name), name: `shop/${name}`, isPod: true });
-
-it('Prometheus gets a whole page with masked labels, and its counters for two more minutes', async () => {
-  const peer = 'peer="10.1.2.3"';
-  const page = `busy{service="bank",job="x"} 2\n# TYPE wait histogram\nwait_bucket{${peer},le="1.0e-05"} 3\nwait_count{${peer}} 3\n`;
-  pages = { a: page, direct: page };
-  await rounds([pod('a')]);
-  expect(exported()).toEqual([]);
-
-  startNode('web-1', true);
-  await rounds([pod('a'), { ...pod('direct'), isScrapedDirectly: true }]);
-  const counters = [
-    expect.stringMatching(/^wait_bucket\{le="1.0e-05",peer="ADDRESS \(\w+\)"\} 3$/),
-    expect.stringMatching(/^wait_count\{peer="ADDRESS \(\w+\)"\} 3$/),
-  ];
-  expect(exported()).toEqual(['busy{exported_job="x",exported_service="bank"} 2', ...counters]);
-  await rounds([], 6);
-  expect(exported()).toEqual(counters);
-  await rounds([], 2);
-  expect(exported()).toEqual([]);
-});
-
-it('Prometheus gets no part of a metric that is cut or has an invalid series, and the charts lose nothing', async () => {
-  startNode('web-1', true);
-  const buckets = lines(10_000, (i) => `wait_bucket{le="${i}"} 1`);
-  pages = { a: `first 1\nlong{a="b"} 1\nlong{a="${'x'.repeat(500)}"} 1\n# TYPE wait histogram\n${buckets}last 1\n` };
-  await rounds([pod('a')]);
-  expect([exported(), gaps()]).toEqual([
-    ['first 1'],
-    ['shop/web: Prometheus does not get wait and the metrics after it'],
-  ]);
-  expect(values()).toHaveProperty(['last{service="shop/web"}'], 1);
 });
 
 it('a metric that a pod also publishes through the library does not count twice', async () => {
