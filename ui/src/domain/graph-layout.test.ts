@@ -117,7 +117,7 @@ it('ten machines use the whole height of their place, and leave room for a tag b
 
 it.each([[[5]], [[10]], [[5, 6]], [[10, 10]]])('the places %j are rings on the first screen', (sizes) => {
   const places = placesOf(sizes);
-  const room = { width: 865, height: 520, maxHeight: 2_600, folded: new Set<string>(), opened: null };
+  const room = { width: 865, height: 560, maxHeight: 2_600, folded: new Set<string>(), opened: null };
   const { spots, height } = layoutGraph(places, reseat(new Map(), places), room);
   expect(places.map(({ machines: [first = ''] }) => spots.get(first)?.isLabelAbove)).toEqual(sizes.map(() => true));
   expect(height).toBe(room.height);

@@ -32,7 +32,7 @@ export interface LegendFacts {
 
 const tagTexts: Readonly<Record<Tag, string>> = {
   'starts here': 'signed the record',
-  'this view': 'the page shows what it knows',
+  'this view': 'with a ring: the page shows what it knows',
   'only way': 'a group’s only way to the rest',
   TCP: 'has no QUIC connection',
   joined: 'new in the last 30 s',
@@ -63,7 +63,11 @@ function entriesOfLines({ mesh: { links }, lines }: LegendFacts): LegendEntry[] 
     { name: 'connection', text: `${connections}, and no central server`, applies: links.length > 0 },
     { name: 'tcp', text: 'TCP instead of QUIC', applies: has(({ isTcp }) => isTcp) },
     { name: 'bad', text: 'slow or faulty connection', applies: has(({ type }) => type === 'bad') },
-    { name: 'band', text: 'connections between two groups', applies: has(({ type }) => type === 'band') },
+    {
+      name: 'band',
+      text: 'connections between two groups, and their round trip',
+      applies: has(({ type }) => type === 'band'),
+    },
   ] as const;
   return entries.flatMap(({ name, text, applies }) => (applies ? { kind: 'line', name, text } : []));
 }

@@ -13,6 +13,8 @@ export interface Spot extends Point {
   /** 0 if the machine has no room for its name and value. */
   readonly labelWidth: number;
   readonly isLabelAbove: boolean;
+  /** On a ring, the tags stand beyond the label, where they cover no arrow. Elsewhere they stand opposite the label. */
+  readonly isOnRing?: boolean;
 }
 
 /** The room for a machine with its name, its value and its tags. */
@@ -43,9 +45,10 @@ export function reseat(before: Seating, places: readonly Pick<MeshPlace, 'key' |
 }
 
 /** Returns the area that a machine's symbol, label and tags may cover. The boxes of two named seats never overlap. */
-export function boxOf({ x, y, radius, labelWidth, isLabelAbove }: Spot): Area {
+export function boxOf({ x, y, radius, labelWidth, isLabelAbove, isOnRing = false }: Spot): Area {
   const gap = radius + textGap;
-  const top = y - gap - (isLabelAbove ? labelHeight : tagHeight);
+  const areTagsAbove = isLabelAbove === isOnRing;
+  const top = y - gap - (isLabelAbove ? labelHeight : 0) - (areTagsAbove ? tagHeight : 0);
   return { left: x - labelWidth / 2, top, width: labelWidth, height: 2 * gap + labelHeight + tagHeight };
 }
 
@@ -83,7 +86,7 @@ function seatsOnRing(count: number, { left, top, width, height }: Area): Spot[] 
   const radius = height > 4 * seatSize.height ? 11 : 9;
   const margin = Math.min(maxLabelWidth / 2, Math.max(seatSize.width / 2 - 4, width / 7));
   const halfWidth = Math.min(width / 2 - margin, Math.max(150, 55 * rimCount));
-  const halfHeight = Math.min(height / 2 - radius - textGap - labelHeight, 45 * rimCount);
+  const halfHeight = Math.min(height / 2 - radius - textGap - labelHeight - tagHeight, 45 * rimCount);
   if (halfWidth < 0 || halfHeight < 0) return [];
   const points = [...pointsOnEllipse(rimCount, halfWidth, halfHeight), { x: 0, y: 0 }].slice(0, count);
   const seats = points.map(({ x, y }) => ({
@@ -92,6 +95,7 @@ function seatsOnRing(count: number, { left, top, width, height }: Area): Spot[] 
     radius,
     labelWidth: 0,
     isLabelAbove: y < -1,
+    isOnRing: true,
   }));
   const labelWidth = Math.min(
     maxLabelWidth,

@@ -42,8 +42,8 @@ const sentenceHeight = computed<number>((before) => Math.max(before ?? 0, senten
 
 const room = computed(() => {
   // The bars, the sentence and the legend share the window with the graph, and on the first screen the headline does too.
-  const spareHeight = viewport.height.value - (props.isFullPage ? 250 : 370);
-  const fitting = Math.min(spareHeight, viewport.width.value, 240 + 40 * count.value, 800);
+  const spareHeight = viewport.height.value - (props.isFullPage ? 270 : 330);
+  const fitting = Math.min(spareHeight, viewport.width.value, 200 + 64 * count.value, 800);
   // The height changes in steps, because the window of a phone changes its height while the user scrolls.
   const height = Math.max(300, 20 * Math.floor(fitting / 20));
   // A phone folds places sooner, so that the way of a record fits on its screen.

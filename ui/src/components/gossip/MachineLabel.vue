@@ -37,7 +37,7 @@ const tags = computed(() => {
 <template>
   <div
     class="machine"
-    :class="{ above: spot.isLabelAbove, chosen: isChosen }"
+    :class="{ above: spot.isLabelAbove, ring: spot.isOnRing, chosen: isChosen }"
     :style="{
       left: `${spot.x}px`,
       top: `${spot.y}px`,
@@ -62,7 +62,7 @@ const tags = computed(() => {
       }}</span>
       <AlteredMark v-for="mark in isShown ? look.marks : []" :key="mark" :text="mark" />
     </a>
-    <span v-if="tags.length > 0" class="tags">
+    <span v-if="tags.length > 0 && look.marks.length === 0" class="tags">
       <GraphTag v-for="tag in tags" :key="tag" :text="tag" :is-delay="tag === delay" />
     </span>
   </div>
@@ -95,7 +95,7 @@ const tags = computed(() => {
   width: fit-content;
   margin: 0 auto;
   max-width: var(--width);
-  padding: 0 2px;
+  padding: 0 1px;
   overflow: hidden;
   text-overflow: ellipsis;
   border-radius: var(--radius);
@@ -130,5 +130,14 @@ strong {
 .above .tags {
   top: var(--gap);
   bottom: auto;
+}
+/* A label is 28 pixels high. */
+.ring .tags {
+  top: calc(var(--gap) + 28px);
+  bottom: auto;
+}
+.ring.above .tags {
+  top: auto;
+  bottom: calc(var(--gap) + 28px);
 }
 </style>
