@@ -76,5 +76,5 @@ async function isDrawn() {
   const { document, requestAnimationFrame } = globalThis;
   await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
   const text = document.querySelector('.page:not(.bare) main')?.textContent.trim() ?? '';
-  return text !== '' && !/(Loading|Asking the machines?) \.\.\./.test(text);
+  return text !== '' && !text.includes('Loading ...');
 }

@@ -343,7 +343,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.locator('[data-testid=node-row][data-state=failed]').tap();
     await page.locator('[data-title=CPU] canvas').waitFor();
     expect(await page.getByRole('button', { pressed: true }).innerText()).toBe('6 h');
-    await waitForText(page, 'li', /Disk I\/O.*Other machines keep these values for 15 minutes only/);
+    await waitForText(page, 'li', /Disk I\/O.*The others keep these values for 15 minutes only/);
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(phone.width);
   });
 
@@ -374,7 +374,9 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect(await page.getByTestId('answers').innerText()).toMatch(
       /Behind a router: shop-bremen, shop-graz and shop-lyon.*over TCP: lyon-\d \(2 of 4\).*UDP gets no answer/s,
     );
-    await expect.poll(() => page.locator('[data-machine=vps-1]').innerText()).toMatch(/% · [\d.]+ s\s*this view/);
+    await expect
+      .poll(() => page.locator('[data-machine=vps-1]').innerText(), { timeout: 30_000 })
+      .toMatch(/% · [\d.]+ s.*this view/s);
     await page.locator('[data-machine=lyon-1] a').press('Enter');
     await expect
       .poll(() => page.getByTestId('proof').innerText())

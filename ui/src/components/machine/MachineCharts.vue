@@ -19,6 +19,7 @@ import { chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.ts'
 import { useChartWindow } from '../../stores/chart-window.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
 import { type HistoryWindow, isBeyondSamples, useMachineHistory, useMedians } from '../../stores/machine-history.ts';
+import { useNounOf } from '../../stores/member-noun.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { NodeDetails } from '../../stores/node-detail.ts';
 import { usePage } from '../../stores/page.ts';
@@ -46,6 +47,7 @@ const network = useNetwork();
 const page = usePage();
 const grid = useTemplateRef<HTMLElement>('grid');
 const nodeId = props.known.node.id;
+const noun = useNounOf(nodeId);
 
 /** Each needs the history of all nodes. */
 const maxCompared = 3;
@@ -137,16 +139,16 @@ const empty = computed(() => {
 function reasonOf({ chart, period }: PlotContent): string {
   const unmeasured = props.details.newest.value?.node.unmeasured?.find(({ source }) => source === chart.collector);
   if (unmeasured !== undefined) return `Not measured: ${printable(unmeasured.reason)}.`;
-  if (chart.lines.length === 0) return 'Not reported by this machine.';
+  if (chart.lines.length === 0) return `Not reported by this ${noun.value}.`;
   const ended = endedMs.value;
   if (ended !== null && ended < period.fromMs)
     return `No values since ${formatSince(ended, pageTimeMs())}, its last record.`;
   if (period.toMs - period.fromMs > chartRanges['24h'].ms + shortHistoryMs && cards.value.length > 0)
-    return 'Only the machine itself keeps a month and a year of these values.';
+    return `Only the ${noun.value} itself keeps a month and a year of these values.`;
   const isTooOld = pageTimeMs() - Math.min(period.toMs, ended ?? period.toMs) > shortHistoryMs;
   return isTooOld && cards.value.length > 0
-    ? 'Other machines keep these values for 15 minutes only.'
-    : 'This node has no values of the machine for this period.';
+    ? 'The others keep these values for 15 minutes only.'
+    : `${network.fromName.value} has no values of this ${noun.value} for this period.`;
 }
 
 function noteOf(content: PlotContent): string {

@@ -72,7 +72,7 @@ onMounted(() => scrollTo(0, 0));
         >{{ titles[metric] }}</MetricLink
       >
     </nav>
-    <p v-if="question === null" class="muted">Asking the machines ...</p>
+    <p v-if="question === null" class="muted">Loading ...</p>
     <SeriesChart
       v-else
       :title="title"

@@ -27,7 +27,7 @@ import type { Period } from '../../domain/view-history.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
 import type { HistoryWindow } from '../../stores/machine-history.ts';
 import { usePage } from '../../stores/page.ts';
-import { telemetryOnlyText } from '../../stores/network.ts';
+import { telemetryOnlyText, useNetwork } from '../../stores/network.ts';
 import { useSeries } from '../../stores/series.ts';
 import ChangeList from '../machine/ChangeList.vue';
 import ChartCard from '../machine/ChartCard.vue';
@@ -61,6 +61,7 @@ defineSlots<{
 }>();
 
 const limits = { small: 5, large: 10, most: 20 } as const;
+const { memberNoun: noun } = useNetwork();
 const page = usePage();
 const showsMost = ref(false);
 const isOnScreen = useElementVisibility(useTemplateRef<HTMLElement>('root'));
@@ -90,9 +91,11 @@ const isAbsent = computed(
   () => props.isOptional && dated.value !== null && content.value.lines.length + missing.value.length === 0,
 );
 const emptyText = computed(() => {
-  if (answer.value === null) return error.value ?? 'Asking the machines ...';
+  if (answer.value === null) return error.value ?? 'Loading ...';
   if (dated.value === null) return telemetryOnlyText;
-  return missing.value.length > 0 ? 'No values are known for this period.' : 'No machine has values for this period.';
+  return missing.value.length > 0
+    ? 'No values are known for this period.'
+    : `No ${noun.value} has values for this period.`;
 });
 
 const note = computed(() => {
