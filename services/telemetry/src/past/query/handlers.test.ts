@@ -202,7 +202,7 @@ it('a burst of questions from a member takes one turn of the event loop for each
     store,
     hidesNames: false,
     history: async () => [],
-    network: { metrics: () => ({}) },
+    network: { metrics: () => ({}), statuses: () => [] },
     clock: { now: () => ({ wallMs: nowMs, monotonicMs: 0 }) },
     scheduler: { after: (delayMs, work) => scheduler.after(delayMs, () => timers.push(work)) },
   });
