@@ -22,9 +22,9 @@ const names: ReadonlyMap<string, MetricName> = new Map([
   ['system_filesystem_utilization_ratio', 'system.filesystem.utilization'],
   ['system_network_io_bytes_total', 'system.network.io'],
 ]);
-/** The greatest ages of values in seconds. The network's page serves counters with a fixed delay. */
-const ages = { ownPage: { gauge: 35, counter: 35 }, networkPage: { gauge: 75, counter: 150 } } as const;
-/** The node's own page has all digits of a file. The gossip keeps the digits that a user sees. */
+/** The greatest ages of values in seconds. The network's page serves the machines' own counters with a fixed delay. */
+const ages = { ownPage: { gauge: 35, counter: 35 }, networkPage: { gauge: 85, counter: 150 } } as const;
+/** Both pages have all digits of a file. The gossip keeps the digits of a disk that a user sees. */
 const tolerances = { ownPage: 0, networkPage: 0.0005 } as const;
 
 function samplesOf(scrape: Scrape, page: Page): Sample[] {
@@ -65,7 +65,8 @@ function findWrongValue(story: Story, sample: Sample, page: Page): string | null
   if (metric === 'system.network.io') return null;
   const period = { from: second - ages[page][metrics[metric].type], to: second + 1 };
   const allowed = seriesOf(story, sample).flatMap((series) => readingsIn(series, period));
-  if (allowed.some((bounds) => isWithin(value, bounds, tolerances[page]))) return null;
+  if (allowed.some((bounds) => isWithin(value, bounds, metrics[metric].source === 'file' ? 0 : tolerances[page])))
+    return null;
   return `${metric} of ${owner} on ${machine} at ${second} s is ${value} for ${allowed.map(describeBounds).join(' or ') || 'nothing'}`;
 }
 

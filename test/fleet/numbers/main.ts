@@ -1,7 +1,10 @@
 /** The command line of the oracle for numbers (docs/develop/testing.md). */
 import { parseArgs } from 'node:util';
 import { judge } from './judge.ts';
+import { judgeServices } from './judge-services.ts';
 import { play } from './play.ts';
+import { playServices } from './play-services.ts';
+import { serviceStoryOf } from './service-story.ts';
 import { type Story, storyOf } from './story.ts';
 
 const usage = `Usage: npm run oracle -- [OPTIONS]
@@ -44,10 +47,13 @@ let failed = 0;
 for (const seed of all) {
   const story = storyOf(seed);
   if (only !== undefined) console.log(describeStory(story).join('\n'));
-  const faults = await play(story).then(
-    (transcript) => judge(story, transcript),
-    (error: unknown) => [`the story cannot be played: ${String(error)}`],
-  );
+  const services = serviceStoryOf(seed);
+  if (only !== undefined) console.dir(services, { depth: null, breakLength: 120 });
+  const unplayable = (error: unknown): string[] => [`the story cannot be played: ${String(error)}`];
+  const faults = [
+    ...(await play(story).then((transcript) => judge(story, transcript), unplayable)),
+    ...(await playServices(services).then((rounds) => judgeServices(services, rounds), unplayable)),
+  ];
   failed += Number(faults.length > 0);
   for (const fault of only === undefined ? faults.slice(0, listedFaults) : faults)
     console.log(`seed ${seed}: ${fault}`);

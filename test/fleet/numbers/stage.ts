@@ -4,7 +4,7 @@ import { nodeFeatures } from '../../../services/monitor/src/node-features.ts';
 import type { ListedFeature } from '../../../services/telemetry/src/feature/feature-list.ts';
 import { debian } from '../rig/debian.ts';
 import { RecordedEngine } from '../rig/docker.ts';
-import { Fleet } from '../rig/fleet.ts';
+import { Fleet, type FleetSpec } from '../rig/fleet.ts';
 import { gigabyte, type Machine } from '../rig/machine.ts';
 import { textFileFolder } from '../rig/node.ts';
 import { epochMs } from '../rig/time.ts';
@@ -19,19 +19,25 @@ import {
   type TrueSeries,
 } from './story.ts';
 
-const usedFeatures = new Set(['handover', 'policy', 'appMetrics', 'conditions', 'history', 'series']);
-const features = Object.entries<ListedFeature>(nodeFeatures.features).map(
-  ([name, feature]): [string, ListedFeature] => [
-    name,
-    usedFeatures.has(name) ? feature : { ...feature, start: () => ({ offers: feature.fallbacks ?? {} }) },
-  ],
-);
+const usedFeatures = ['handover', 'policy', 'appMetrics', 'conditions', 'history', 'series'];
+export const collectorsOff =
+  'capacity,container,disk-errors,disk,hardware,kernel-limits,paging,pressure,swap,tcp,temperature';
 const settings = {
   STARLING_DOCKER: 'unix:///run/starling-docker/docker.sock',
-  STARLING_COLLECTORS_OFF:
-    'capacity,container,disk-errors,disk,hardware,kernel-limits,paging,pressure,swap,tcp,temperature',
+  STARLING_COLLECTORS_OFF: collectorsOff,
 };
 const rulesPath = '/etc/starling/rules.json';
+
+/** Replaces all other features by their fallbacks, so that a story costs less. */
+export function withOnlyFeatures(used: readonly string[]): FleetSpec['adapt'] {
+  const features = Object.entries<ListedFeature>(nodeFeatures.features).map(
+    ([name, feature]): [string, ListedFeature] => [
+      name,
+      used.includes(name) ? feature : { ...feature, start: () => ({ offers: feature.fallbacks ?? {} }) },
+    ],
+  );
+  return (base) => ({ ...base, features: { ...nodeFeatures, features: Object.fromEntries(features) } });
+}
 
 export class Stage {
   readonly fleet: Fleet;
@@ -52,7 +58,7 @@ export class Stage {
       seed: story.seed,
       warmUp: 0,
       settings: { ...settings, STARLING_RULES: rulesPath },
-      adapt: (base) => ({ ...base, features: { ...nodeFeatures, features: Object.fromEntries(features) } }),
+      adapt: withOnlyFeatures(usedFeatures),
     });
     await fleet.run(1_000 * story.startOfDay + 86_400_000 - fleet.nowMs);
     const stage = new Stage(fleet, story);
