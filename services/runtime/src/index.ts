@@ -20,3 +20,4 @@ export * from './units.ts';
 export { V8Tuning, type Workload } from './v8-tuning.ts';
 export { wasNeverSent } from './never-sent.ts';
 export { firstErrors } from './first-errors.ts';
+export { withTag } from './masking/tag.ts';

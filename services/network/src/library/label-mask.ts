@@ -1,6 +1,7 @@
 /** Masks passwords, tokens and addresses in the labels of a program's series, as a node masks those of an annotated pod. */
 import { BoundedMap, signingInput, snapshotLimits } from '@starling/gossip';
-import { gap, quoteLabel, withTag } from '@starling/runtime/masking';
+import { withTag } from '@starling/runtime';
+import { gap, quoteLabel } from '@starling/runtime/masking';
 import type { Identity } from '../identity/identity.ts';
 
 export type LabelMask = (name: string, value: string) => string;
