@@ -15,6 +15,7 @@ export const parts = [
   'month',
   'connections',
   'cost',
+  'snapshots',
   'join',
   'scale',
   'doors',

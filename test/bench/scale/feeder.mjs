@@ -5,12 +5,14 @@ import { setImmediate } from 'node:timers/promises';
 import { encodeMessage, viewDigestBytes } from '@starling/gossip';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.ts';
+import { snapshotIntervalMs } from '../../../services/network/src/snapshots/pace.ts';
 import { cluster } from '../bench-node.mjs';
 import { assignChecks, featureSources, labelsOf, maxVictims, startIncident } from './fleet-records.mjs';
 import { createIdentities, Machine, modelOf } from './machines.mjs';
 import { lastTurnMs, pacesOf } from './pace.mjs';
 import { openPeer } from './peer.mjs';
 import { routeOf } from './routes.mjs';
+import { openServiceSnapshots } from './service-snapshots.mjs';
 
 /** The measured node relays a bundle well within this time, so that its children do not prune it. */
 const childRepairMs = 10_000;
@@ -61,6 +63,7 @@ publishDue();
 setInterval(() => Date.now() >= nextTurnMs && publishDue(), 3);
 for (const peer of peers) for (const other of played.slice(1, ports.length - 1)) peer.connect(other);
 
+let snapshotTimer;
 const commands = {
   relay() {
     const connected = peers.filter((peer) => peer.isConnected());
@@ -84,12 +87,32 @@ const commands = {
     network.pace = paces.scraped;
     publishDue();
   },
+  /** Lets all machines publish the snapshots of a service in turn, at the pace of the present scrapes. */
+  async snapshots() {
+    const snapshotAt = await openServiceSnapshots();
+    const { bytes } = snapshotAt(Date.now(), 0);
+    const scrapePaceMs = network.pace === paces.scraped ? paces.announcedMs : null;
+    const intervalMs = snapshotIntervalMs(
+      scrapePaceMs,
+      machines.map(() => bytes),
+    );
+    const firstAtMs = Date.now();
+    let turns = 0;
+    clearInterval(snapshotTimer);
+    snapshotTimer = setInterval(() => {
+      for (; (turns * intervalMs) / machines.length <= Date.now() - firstAtMs; turns++) {
+        const machine = machines[turns % machines.length];
+        spread(machine, machine.sign(Date.now(), snapshotAt(Date.now(), intervalMs).records));
+      }
+    }, 20);
+    return { publishers: machines.length, bytes, intervalMs };
+  },
   incident() {
     startIncident();
     return { victims: Math.min(maxVictims, machines.length - 1) };
   },
 };
-process.on('message', (name) => process.send(commands[name]() ?? {}));
+process.on('message', async (name) => process.send((await commands[name]()) ?? {}));
 process.send({ storedBytes });
 
 /** After a long pause, each machine publishes once. */
@@ -104,10 +127,13 @@ function publishDue() {
 }
 
 function publish(index, nowMs) {
-  const children = routes.get(machines[index])?.children ?? [];
-  const receivers = peers.filter((peer) => !children.includes(peer));
   publishedAtMs[index] = nowMs;
-  const bundle = machines[index].publish(nowMs);
+  spread(machines[index], machines[index].publish(nowMs));
+}
+
+function spread(machine, bundle) {
+  const children = routes.get(machine)?.children ?? [];
+  const receivers = peers.filter((peer) => !children.includes(peer));
   deliver('eager', bundle, receivers);
   // A real child fetches a missing bundle from its other peers. Without that source, a node that has lost its parent and
   // grafts two of its children would get no answer, and would call a healthy machine failed.

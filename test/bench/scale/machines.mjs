@@ -115,8 +115,8 @@ export class Machine {
   }
 
   #bundle(atMs, sources) {
-    const { model, pace, viewDigest } = this.network;
-    const sequence = ++this.#sequence;
+    const { model, viewDigest } = this.network;
+    const sequence = this.#sequence + 1;
     const hasCredential = sources.includes(this.#sources[0]);
     if (hasCredential) this.#descriptorSequence = sequence;
     const descriptorSequence = this.#descriptorSequence;
@@ -127,17 +127,22 @@ export class Machine {
       },
       ...sources.map(({ changedAt, recordAt }) => recordAt(changedAt(atMs))),
     ];
+    return { ...this.sign(atMs, records), hasCredential };
+  }
+
+  /** Returns the next bundle, with these records. */
+  sign(atMs, records) {
     const unsigned = gossip.encodeBundle({
       clusterTag,
       origin: this.nodeId,
       incarnation: 1,
-      sequence,
+      sequence: ++this.#sequence,
       timeMs: Math.round(atMs),
-      lifetimeMs: Math.round(maxSampleDelay * pace.intervalMs),
+      lifetimeMs: Math.round(maxSampleDelay * this.network.pace.intervalMs),
       records: records.sort((a, b) => a.kind - b.kind),
     });
     const signature = sign(null, gossip.signingInputOfUnsignedBundle(unsigned), this.privateKey);
-    return { atMs, hasCredential, bytes: gossip.appendSignature(unsigned, signature) };
+    return { atMs, bytes: gossip.appendSignature(unsigned, signature) };
   }
 }
 

@@ -12,6 +12,7 @@ import {
   fromMultiple,
   limits,
   SlabAllocator,
+  snapshotsCapability,
 } from '@starling/gossip';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
 import { createRandom, systemClock, systemScheduler } from '../../../services/network/src/clock.ts';
@@ -51,6 +52,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
       incarnation: 1,
       credential: makeCredential({ clusterTag, nodeId, ...tls }),
       descriptor: { ...model.descriptor, name },
+      capabilities: [snapshotsCapability],
       understoodKinds: model.capabilities.kinds,
       kindRoles: new Map(recordKinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
       advertise: null,
