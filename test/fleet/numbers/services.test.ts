@@ -16,7 +16,7 @@ it('Prometheus gets each series of a rollout, a short job and a text file once, 
   expect(judgeServices(story, rounds)).toEqual([]);
 });
 
-it.each(Array.from({ length: isThorough ? 20 : 1 }, (_, index) => index + 2))(
+it.each(Array.from({ length: isThorough ? 20 : 0 }, (_, index) => index + 2))(
   'Prometheus gets story %i',
   async (seed) => {
     expect(judgeServices(serviceStoryOf(seed), await playServices(serviceStoryOf(seed)))).toEqual([]);

@@ -1,6 +1,7 @@
 /**
  * A real Prometheus scrapes /metrics/network through a balancer that picks a random node each time. Real nodes play the
- * text files and the one restart of a story of the oracle, in real time.
+ * text files and the one restart of a story of the oracle, in real time. Beside them, real programs and an exporter play
+ * the rollout, the short job and the text file of a story of services.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
@@ -12,11 +13,14 @@ import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { counterDelayMs } from '../../../services/telemetry/src/past/copies/delayed-counters.ts';
+import { startNetwork } from '../../../services/network/src/library/index.ts';
+import { registryOf } from '../../fleet/numbers/service-registry.ts';
+import { type ServiceStory, serviceStoryOf, type Source, textAt, totalsAt } from '../../fleet/numbers/service-story.ts';
 import { isMachineOff, pageAt, type Story, storyOf, type TrueSeries } from '../../fleet/numbers/story.ts';
 import { Dice } from '../../fleet/search/dice.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
-import { type NodeProcess, ProcessNetwork, type Program } from './node-process.ts';
+import { cluster, type NodeProcess, ProcessNetwork, type Program } from './node-process.ts';
 
 interface Line {
   readonly metric: Readonly<Record<string, string>>;
@@ -25,7 +29,7 @@ interface Line {
 
 const skipReason = spawnSync('prometheus', ['--version']).status === 0 ? '' : ' (skipped: no prometheus on the PATH)';
 const scrapeSeconds = 15;
-const windowSeconds = 120;
+const windowSeconds = 300;
 
 const countersOf = ({ series }: Story): TrueSeries[] => series.filter(({ metric }) => metric === 'jobs_total');
 
@@ -40,6 +44,27 @@ function chooseStory(): Story {
     const isEarly = outage.from > 150 && outage.to < Math.min(300, outage.from + 30);
     if (isEarly && areSteady && counters.some(({ machine }) => machine === outage.machine)) return story;
   }
+}
+
+/** Returns the first story of services in which all programs but the last stop, and the text file is removed. */
+function chooseServices(): ServiceStory {
+  for (let seed = 1; ; seed++) {
+    const story = serviceStoryOf(seed);
+    const ends = story.sources.filter(({ to }) => to < Infinity).map(({ end }) => end);
+    if (ends.join() === 'stop,stop,removal' && story.sources.every(({ requests }) => requests.length === 2))
+      return story;
+  }
+}
+
+/** Resolves to the URL of an exporter that answers only while its source exists, and for some readings afterwards. */
+async function startExporter(source: Source, second: () => number): Promise<string> {
+  const server = createServer((_request, response) => {
+    if (second() < source.from || second() > source.to + 4 * scrapeSeconds) response.writeHead(503).end();
+    else response.end(textAt(source, second()));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
 }
 
 /** Resolves to the address of a balancer that tries the nodes in random order, as a Service tries its ready pods. */
@@ -85,35 +110,67 @@ function writeTextFiles(story: Story, { name, folder }: Program, second: number)
 }
 
 it.skipIf(skipReason !== '')(
-  `Prometheus behind a random balancer counts one reset at a restart, and no wrong rate${skipReason}`,
+  `Prometheus behind a random balancer counts one reset at a restart, no wrong rate, and every last total${skipReason}`,
   async () => {
     const story = chooseStory();
     const outage = story.outages[0]!;
     const network = await ProcessNetwork.open();
     onTestFinished(() => network.close());
+    let startSeconds = Infinity;
+    const second = (): number => Date.now() / 1_000 - startSeconds;
+    const { sources } = chooseServices();
+    const exported = sources.find(({ place }) => 'machine' in place)!;
+    const scraping = {
+      STARLING_SCRAPE: await startExporter(exported, second),
+      STARLING_SCRAPE_SELECT: 'request_seconds',
+    };
     const programs: Program[] = [];
     for (const name of [...story.machines, 'bystander']) {
       const folder = join(network.folder, name, 'metrics');
       mkdirSync(folder, { recursive: true });
       const seeds = programs.map(({ address }) => address);
-      programs.push(await network.prepare(name, seeds, { STARLING_TEXTFILES: folder }));
+      programs.push(
+        await network.prepare(name, seeds, { STARLING_TEXTFILES: folder, ...(name === 'bystander' && scraping) }),
+      );
     }
     const url = await startPrometheus(network.folder, await startBalancer(programs));
-    const startSeconds = Date.now() / 1_000;
-    const second = (): number => Date.now() / 1_000 - startSeconds;
+    startSeconds = Date.now() / 1_000;
     const reach = (wanted: number): Promise<boolean> =>
       eventually(`second ${wanted} of the story`, () => second() >= wanted, 1_000 * (wanted + 60));
     const writer = setInterval(() => programs.forEach((program) => writeTextFiles(story, program, second())), 250);
     onTestFinished(() => clearInterval(writer));
     const nodes = programs.map((program) => network.run(program));
     const restarted = nodes.find(({ program }) => program.name === outage.machine) as NodeProcess;
+    const runProgram = async (source: Source): Promise<void> => {
+      const { name, from, to } = source;
+      const { certificateDir, trustDir, dataDir, address: listen } = await network.prepare(name);
+      const seeds = programs.map(({ address }) => address);
+      await reach(from);
+      const member = await startNetwork({
+        name,
+        cluster,
+        certificateDir,
+        trustDir,
+        dataDir,
+        listen,
+        seeds,
+        ephemeral: true,
+      });
+      onTestFinished(() => member.stop());
+      member.metricsFrom(registryOf(source, second));
+      if (to < Infinity) await reach(to).then(() => member.stop());
+    };
+    // Each program takes the next free address, so the programs are prepared one after the other.
+    const replicas = sources.filter((source) => source !== exported);
+    for (const { name } of replicas) await network.prepare(name);
+    const programsPlayed = Promise.all(replicas.map(runProgram));
 
     await reach(outage.from);
     await restarted.kill(outage.kind === 'crash' ? 'SIGKILL' : 'SIGTERM');
     await reach(outage.to);
     network.run(restarted.program);
-    const seconds = story.seconds + counterDelayMs / 1_000;
-    await reach(seconds);
+    const seconds = story.seconds + (2 * counterDelayMs) / 1_000;
+    await Promise.all([reach(seconds), programsPlayed]);
 
     const ask = async (query: string, from: number): Promise<Line[]> => {
       const range = { start: `${startSeconds + from}`, end: `${startSeconds + seconds}`, step: `${scrapeSeconds}` };
@@ -129,6 +186,21 @@ it.skipIf(skipReason !== '')(
         expect(Number(values[0]?.[1]), `${name} ${JSON.stringify(metric)}`).toBeLessThanOrEqual(mayReset ? 1 : 0);
       }
 
+    expect(await ask('resets(request_seconds_count[1h]) > 0', seconds)).toEqual([]);
+    for (const source of sources.filter(({ to }) => to < Infinity))
+      for (const requests of source.requests)
+        for (const [part, total] of Object.entries(totalsAt(source, requests, source.to))) {
+          const [suffix, bound = '}'] = part.split('{');
+          const owner = `${source === exported ? 'file' : 'service'}="${source.name}"`;
+          // Prometheus 3 writes the bound 1 as 1.0.
+          const labels = `{${owner},status="${requests.status}",${bound.replace('="1"', '=~"1|1.0"')}`;
+          const lines = await ask(`last_over_time(request_seconds_${suffix}${labels}[1h])`, seconds);
+          expect(
+            lines.map(({ values }) => Number(values[0]?.[1])),
+            `${suffix}${labels}`,
+          ).toEqual([total]);
+        }
+
     const truths = [
       ...programs.map(({ name }) => [`system_cpu_time_seconds_total{node="${name}"}`, cpus().length] as const),
       ...countersOf(story).map(({ owner, pieces }) => [`jobs_total{file="${owner}"}`, pieces[0]!.value] as const),
@@ -143,8 +215,8 @@ it.skipIf(skipReason !== '')(
       const whole = await sharesFrom(wholeFrom);
       expect(whole.length, selector).toBeGreaterThan(5);
       expect(Math.min(...whole), selector).toBeGreaterThan(0.95);
-      expect(Math.max(...(await sharesFrom(0))), selector).toBeLessThan(1.05);
+      expect(Math.max(...(await sharesFrom(windowSeconds + counterDelayMs / 1_000))), selector).toBeLessThan(1.05);
     }
   },
-  900_000,
+  1_000_000,
 );

@@ -67,3 +67,25 @@ it('a node that shut down is a target again once it is overdue', () => {
   const view = viewOf([node('1', 'a', 'left'), node('2', 'b', 'left')]);
   expect(scrapeTargets(view, 'here:9742', new Set(['2']))).toMatchObject([{ labels: { instance: 'b' } }]);
 });
+
+it('a member that has gone stays a target while its last counters are served, and yields its name to a successor', () => {
+  const view = {
+    ...viewOf([node('1', 'a', 'left'), node('2', 'b')]),
+    metrics: () => ({}),
+    findId: () => null,
+    node: () => null,
+  };
+  const metrics = [
+    { name: 'orders_total', unit: '1', type: 'counter', series: [{ labels: {}, value: 600 }] },
+    { name: 'queue_length', unit: '1', type: 'gauge', series: [{ labels: {}, value: 1 }] },
+  ];
+  const served = {
+    isEnding: () => true,
+    departed: () => [node('3', 'b'), node('4', 'c')],
+    snapshotOf: () => ({ metrics: () => metrics }),
+  } as never;
+  const instances = scrapeTargets(view, 'here:9742', new Set(), served).map(({ labels }) => labels['instance']);
+  expect(instances).toEqual(['b', 'a', '3', 'c']);
+  const page = nodeExposition(view, new URLSearchParams('name=c'), { served });
+  expect(page.match(/^\w+\{.*/gm)).toEqual(['orders_total{node="c",id="4"} 600']);
+});
