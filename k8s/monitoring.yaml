@@ -19,6 +19,7 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       path: /metrics
+      honorLabels: true
       relabelings:
       - sourceLabels:
         - __meta_kubernetes_pod_node_name
@@ -46,6 +47,8 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       path: /metrics/network
+      # The series of a program keep the namespace and the name of its pod.
+      honorLabels: true
       relabelings:
         - {targetLabel: __address__, replacement: "starling-api.starling.svc.cluster.local:9742"}
         - {targetLabel: pod, replacement: "starling-network"}

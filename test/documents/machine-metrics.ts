@@ -78,7 +78,8 @@ export const meanings: Readonly<Record<string, string>> = {
   'process.uptime': 'Seconds since the node started',
   'nodejs.eventloop.utilization': 'Busy share of the event loop of the node',
   'starling.user_series.dropped': 'Custom series for which the snapshot of the node has no room',
-  'starling.series.omitted': 'All series that the node does not publish because of its limits, if there are any',
+  'starling.series.omitted':
+    'Series of the machine that the node does not publish because of its limits, if there are any',
   'starling.source.failed': '1 while a [source](findings.md#source-failed) cannot be read',
   'starling.source.age': 'Seconds since a text file was written, or since another source was last read',
   'starling.source.unmeasured': '1 for each source that cannot be measured by design, with the reason',
