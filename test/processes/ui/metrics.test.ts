@@ -75,21 +75,20 @@ describe.skipIf(browserSkipReason !== '')(`A person asks${browserSkipReason}`, (
     await line(page, 'photos/server', /\+(?:29\d|30\d) MiB$/).waitFor();
   });
 
-  it('another person to open a link, which has the numbers of the live chart on every range', async () => {
-    const sender = await open(host);
-    const reader = await open(host);
-    const numbersOf = async (page: Page) => ({
-      rows: await downloadRows(page),
-      legend: await page.getByTestId('legend').innerText(),
-    });
-    for (const range of chartRangeNames) {
-      await sender.goto(`${host.url}?page=metrics&metric=starling.service.cpu.time&range=${range}`);
+  it.each(chartRangeNames)(
+    'another person to open a link, which has the numbers of the live chart of %s',
+    async (range) => {
+      const numbersOf = async (page: Page) => ({
+        rows: await downloadRows(page),
+        legend: await page.getByTestId('legend').innerText(),
+      });
+      const sender = await open(host, `?page=metrics&metric=starling.service.cpu.time&range=${range}`);
       const live = await numbersOf(sender);
-      expect(live.legend, range).toMatch(/Mean .*\d\d:\d\d to .*\d\d:\d\d/);
-      await reader.goto(await copyLink(sender));
-      expect(await numbersOf(reader), range).toEqual(live);
-    }
-  });
+      expect(live.legend).toMatch(/Mean .*\d\d:\d\d to .*\d\d:\d\d/);
+      const reader = await open(host, new URL(await copyLink(sender)).search);
+      expect(await numbersOf(reader)).toEqual(live);
+    },
+  );
 
   it('what used the CPU at 03:00, and still sees the services at a past moment of the overview', async () => {
     const page = await open(host);
