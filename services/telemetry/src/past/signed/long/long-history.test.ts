@@ -194,6 +194,15 @@ describe('publishing', () => {
     expect(machine.records.has('month')).toBe(isPublished);
   });
 
+  it('a predecessor that appears during a read of the store is in the published month', async () => {
+    await machine.run(4 * hourMs, hourMs, () => cpu(0.5));
+    history = await machine.start();
+    history.update([], false, machine);
+    machine.predecessor = { month: monthOfPredecessor };
+    await machine.run(1_000, 1_000, () => cpu(0.5));
+    expect(meansOf(machine.shown('month'))).toEqual([0.25, 0.5, 0.5]);
+  });
+
   it('a month that has little room keeps its first series', async () => {
     await machine.run(dayMs, 2 * hourMs, () => ['/', '/a', '/b'].map(disk));
     expect(monthKind.decode(encodeWithin(monthKind, history.recap('month'), 152))?.series).toHaveLength(1);

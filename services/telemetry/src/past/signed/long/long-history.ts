@@ -58,7 +58,8 @@ export class LongHistory {
   /** The end of the month at the last read of the store; null if a read is due. */
   #readUntilMs: number | null = null;
   #reading: Promise<unknown> = Promise.resolve();
-  #isRead = false;
+  /** A record is published only once for each period, so it waits for the reads that will change it. */
+  #pendingReads = 0;
   readonly #awaitedSpans: Set<LongSpan>;
   #isShared: boolean;
   /** The number of the period in which each record was last published. */
@@ -106,9 +107,10 @@ export class LongHistory {
     const untilMs = endOfLastStep('month', now.wallMs - minuteMs);
     if (untilMs !== this.#readUntilMs) {
       this.#readUntilMs = untilMs;
-      const reading = this.#reading.then(() => this.#readStores(untilMs)).then(() => this.#publishIfDue(now));
+      this.#pendingReads += 1;
+      const reading = this.#reading.then(() => this.#readStores(untilMs)).finally(() => (this.#pendingReads -= 1));
       this.#reading = reading.catch(() => undefined);
-      guard(() => reading);
+      guard(() => reading.then(() => this.#publishIfDue(now)));
     } else this.#publishIfDue(now);
   }
 
@@ -151,7 +153,6 @@ export class LongHistory {
         joinReaders(sources.flatMap((source) => source?.(metric) ?? [])),
       );
     }
-    this.#isRead = true;
     this.#text = null;
   }
 
@@ -166,7 +167,6 @@ export class LongHistory {
       this.#isShared ||= recap.series.length > 0;
       this.#publishedPeriods.delete(span);
       this.#readUntilMs = null;
-      this.#isRead = false;
     }
   }
 
@@ -182,7 +182,7 @@ export class LongHistory {
 
   /** Both records are also due after a start, because a restart invalidates everything that the node has published. */
   #publishIfDue({ wallMs }: Now): void {
-    if (!this.#isShared || !this.#isRead) return;
+    if (!this.#isShared || this.#pendingReads > 0) return;
     for (const span of spans) {
       const period = Math.floor(wallMs / publishPeriodsMs[span] + this.#options.phase);
       if (period === this.#publishedPeriods.get(span)) continue;
