@@ -57,3 +57,55 @@ it.each([
   await fleet.run('20s');
   expect(await countSilences()).toBe(0);
 });
+
+/** Starts four hosts, of which host-2 takes a silence and is then switched off. */
+async function startWithAbsentSigner() {
+  const fleet = await Fleet.start({ machines: hosts(4), warmUp: '10s' });
+  const { silences } = await fleet.api('addSilence', { from: 'host-2', query: { node: 'host-1', for: '7d' } });
+  await fleet.run('10s');
+  fleet.machine('host-2').cutPower();
+  const countAt = async (from: string) => (await fleet.api('listSilences', { from })).silences.length;
+  return { fleet, id: silences[0]?.id ?? '', countAt };
+}
+
+it('a returning node does not bring back a silence whose cancellation a full list has dropped', async () => {
+  const { fleet, id, countAt } = await startWithAbsentSigner();
+  const from = 'host-3';
+  fleet.machine('host-4').cutPower();
+  await fleet.api('cancelSilence', { from, params: { id } });
+  await fleet.run('1s');
+  for (let i = 0; i < 200; i++) {
+    const { silences } = await fleet.api('addSilence', { from, query: { node: from, for: '1h' } });
+    await fleet.api('cancelSilence', { from, params: { id: silences[0]?.id ?? '' } });
+  }
+  await fleet.run('10s');
+  fleet.machine(from).node.leave();
+  fleet.machine('host-1').node.restart();
+  await fleet.run('20s');
+  expect(await countAt('host-1')).toBe(0);
+  // The two returning nodes must not confirm the silence to each other.
+  for (const name of ['host-2', 'host-4']) fleet.machine(name).boot();
+  await fleet.run('1m');
+  expect([await countAt('host-1'), await countAt('host-2'), await countAt('host-4')]).toEqual([0, 0, 0]);
+  expect(fleet.sentences('host-2').join()).not.toContain('silence');
+});
+
+it('a returning node keeps its silence while it is alone, and passes the silence to a new node', async () => {
+  const { fleet, countAt } = await startWithAbsentSigner();
+  for (const name of ['host-1', 'host-3', 'host-4']) fleet.machine(name).cutPower();
+  fleet.machine('host-2').boot();
+  await fleet.run('1m');
+  expect(await countAt('host-2')).toBe(1);
+  fleet.machine('host-1').node.wipe();
+  fleet.machine('host-1').boot();
+  await fleet.run('1m');
+  expect([await countAt('host-1'), await countAt('host-2')]).toEqual([1, 1]);
+});
+
+it('a silence outlasts a power cut of all nodes', async () => {
+  const { fleet, countAt } = await startWithAbsentSigner();
+  for (const name of ['host-1', 'host-3', 'host-4']) fleet.machine(name).cutPower();
+  for (const machine of fleet.machines) machine.boot();
+  await fleet.run('1m');
+  for (const { name } of fleet.machines) expect(await countAt(name)).toBe(1);
+});

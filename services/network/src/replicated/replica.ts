@@ -44,6 +44,8 @@ export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
   readonly onKept?: (kept: readonly KeptEntry[]) => void;
   /** True if nobody may sign. The node then sets no room aside for the file. */
   readonly expectsNoEntry?: boolean;
+  /** Holds the entries from the file back until `confirm` is called, because they may have been cancelled meanwhile. */
+  readonly confirmsStored?: boolean;
   /** Returns true if the author of `next` cannot have known the entry that `next` replaces. */
   readonly hasCrossed?: (replaced: ReplicatedEntry, next: ReplicatedEntry) => boolean;
 }
@@ -80,6 +82,8 @@ export class Replica {
   #saved: readonly ReplicatedEntry[];
   #kept: readonly KeptEntry[] = [];
   #published: readonly ReplicatedEntry[] = [];
+  /** The entries from the file that count on this node, and that this node does not publish yet. */
+  #unconfirmed: readonly ReplicatedEntry[] = [];
   #roundsWaited = 0;
   #wasFull = false;
   #hasReceivedEntries = false;
@@ -96,6 +100,7 @@ export class Replica {
       ...kept.flatMap((item) => this.#load(item.entry, item)),
     ];
     this.#saved = this.entries();
+    if (options.confirmsStored === true) this.#unconfirmed = this.#saved.filter((entry) => kind.isCancellation?.(entry) !== true);
     this.#keep(stillKept);
     // The time of a lapse is saved at once, so that a restart does not announce the lapse again.
     if (this.#kept.length + kept.length > 0) this.#save();
@@ -111,6 +116,27 @@ export class Replica {
   /** Returns the entries that have stopped counting, the newest first. */
   kept(): readonly KeptEntry[] {
     return this.#kept;
+  }
+
+  /** True if this node holds back entries from its file. */
+  get awaitsConfirmation(): boolean {
+    return this.#unconfirmed.length > 0;
+  }
+
+  /** True if this node has ever had an entry, in this run or an earlier run. */
+  get hasHadEntries(): boolean {
+    return this.#state.loaded !== null || this.#hasReceivedEntries || this.#saved.length > 0;
+  }
+
+  /** Drops the held-back entries that are no longer in force, and lets this node publish the others. */
+  confirm(isInForce: (entry: ReplicatedEntry) => boolean): void {
+    const dropped = this.#unconfirmed.filter((entry) => !isInForce(entry));
+    this.#unconfirmed = [];
+    if (dropped.length === 0) return;
+    for (const entry of dropped) this.#set.remove(entry);
+    // An entry that vanishes from the saved entries would otherwise count as displaced.
+    this.#saved = this.#saved.filter((entry) => !dropped.includes(entry));
+    this.#saveIfChanged();
   }
 
   /** Deletes kept entries that nobody needs any more. */
@@ -133,9 +159,13 @@ export class Replica {
   add(entry: ReplicatedEntry): EntryRejection | null {
     const rejection = this.#set.add(entry, this.#nowMs);
     if (rejection !== null) return rejection;
-    this.#publish(this.entries());
+    this.#publish(this.#publishable);
     this.#saveIfChanged();
     return null;
+  }
+
+  get #publishable(): readonly ReplicatedEntry[] {
+    return this.awaitsConfirmation ? this.entries().filter((entry) => !this.#unconfirmed.includes(entry)) : this.entries();
   }
 
   get #nowMs(): number {
@@ -212,7 +242,7 @@ export class Replica {
     // because its date is no longer in the future or its signer is now allowed.
     const publishers = alive.filter(({ id }) => entriesOf(id) !== undefined);
     this.#merge(publishers.flatMap(({ id }) => entriesOf(id) ?? []));
-    const entries = this.entries();
+    const entries = this.#publishable;
     const others = entries.length === 0 ? [] : alive.map(({ id }) => ({ id, published: entriesOf(id) }));
     const rounds = roundsBeforeRepeating(self.id, entries, others);
     if (rounds === null) this.#publish([]);

@@ -72,9 +72,9 @@ async function start(files = new Map<string, string>(), signer = createSigner())
     noteLapse: () => undefined,
     findings: () => findings,
     problems: { open: () => [], ended: unused, interrupted: () => [], resume: unused },
-    handOver: () => undefined,
     exceptions: allExceptions,
     isRevoked: (id) => revoked.has(id),
+    handOver: (_, heir) => heir.onAsked?.(),
   });
   onTestFinished(() => feature.stop?.());
   const handlers = feature.handlers as MonitorRouteHandlers;

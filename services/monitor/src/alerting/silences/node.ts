@@ -41,6 +41,7 @@ import { describeEntry, encodeSilence, silencesKind } from './record.ts';
 import { readSilenceRequest } from './request.ts';
 import { checkRuleName } from './rule-names.ts';
 import { SilenceLog, silenceLogFile } from './silence-log.ts';
+import { confirmStoredSilences } from './stored-silences.ts';
 
 const settings = {
   announcesSilences: setting(
@@ -62,6 +63,7 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
     const silenceLog = new SilenceLog(await context.state(silenceLogFile));
     const replica: Replica = await replicateMemberEntries(context, silencesKind, {
       describeDisplaced: describeEntry,
+      confirmsStored: true,
       onChange: (entries) => {
         silenceLog.observe(entries, context.isRevoked, context.clock.now().wallMs);
         // Each new cancellation calls this function again, which then finds the next returned entry.
@@ -70,6 +72,7 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
       },
     });
     cancellations.missingIn(replica.entries());
+    confirmStoredSilences(context, replica);
     const { clock, scheduler, policy } = context;
     const begun = (): Silence[] => silencesOf(replica.entries(), context.isRevoked, clock.now().wallMs);
     // Acknowledgements correct the clock themselves, because the starts of findings are by this machine's clock.

@@ -7,7 +7,7 @@ import { admittedSigners } from './signers.ts';
 export async function replicateMemberEntries(
   context: FeatureContext & Needs<'isRevoked' | 'noteLapse'>,
   kind: ReplicatedKind,
-  { onChange, ...options }: Pick<ReplicaOptions, 'onChange' | 'describeDisplaced'> = {},
+  { onChange, ...options }: Pick<ReplicaOptions, 'onChange' | 'describeDisplaced' | 'confirmsStored'> = {},
 ): Promise<Replica> {
   const { self, network, clock } = context;
   /**
