@@ -171,6 +171,7 @@ async function connect(
     exceptions,
     storage,
     registry,
+    questions: node.questions,
     openReceiverTransport: node.openReceiverTransport,
   });
   evaluator.consult({ isAnnounced });

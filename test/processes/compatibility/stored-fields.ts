@@ -166,6 +166,7 @@ interface ListedFields {
     | 'receipts'
     | `receipts.${'heardAtMs' | 'isOpen' | 'isTaken' | 'isUpdate' | 'key' | 'note' | 'occurrence' | 'serial' | 'status'}`
     | 'checksums'
+    | 'configuredChecksums'
     | 'takenAtMs';
   'a finding in notifications.json':
     | 'about'

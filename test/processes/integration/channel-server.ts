@@ -12,7 +12,8 @@ export interface Channel {
   isFailing: boolean;
 }
 
-export async function serveTwoChannels(finished = onTestFinished): Promise<[Channel, Channel]> {
+/** The two channels have equal checksums if `collide` is set, and otherwise different checksums. */
+export async function serveTwoChannels(finished = onTestFinished, collide = false): Promise<[Channel, Channel]> {
   const channels = new Map<string, Channel>();
   const server = createServer((request, response) => {
     void text(request).then((body) => {
@@ -26,8 +27,8 @@ export async function serveTwoChannels(finished = onTestFinished): Promise<[Chan
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   finished(() => server.close().closeAllConnections());
   const urlOf = (path: string): URL => new URL(path, `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-  // The port is random, and one pair of addresses in 256 has equal checksums.
-  const other = ['/b', '/c', '/d'].find((path) => checksumOf(urlOf(path)) !== checksumOf(urlOf('/a'))) ?? '';
+  const paths = Array.from({ length: 10_000 }, (_, i) => `/b${i}`);
+  const other = paths.find((path) => (checksumOf(urlOf(path)) === checksumOf(urlOf('/a'))) === collide) ?? '';
   for (const path of ['/a', other])
     channels.set(path, { address: `slack:${urlOf(path).href}`, told: [], isFailing: false });
   return [...channels.values()] as [Channel, Channel];

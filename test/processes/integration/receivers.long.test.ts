@@ -1,10 +1,11 @@
 /** On real nodes, every receiver gets its alert and its end, and the end of an authority is announced in time. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SilencesResponse } from '@starling/monitor/api';
 import { it, type TestContext } from 'vitest';
 import { fillQueues, queueSettings } from '../compatibility/programs.ts';
 import { serveTwoChannels } from './channel-server.ts';
-import { cluster, ProcessNetwork, writeLeaf } from './node-process.ts';
+import { cluster, type NodeProcess, ProcessNetwork, writeLeaf } from './node-process.ts';
 import { NotificationServer } from './notification-server.ts';
 import { findingsOf, get, poll, starling } from './notifying-hosts.ts';
 
@@ -24,17 +25,21 @@ async function openNetwork({ expect, onTestFinished }: TestContext) {
   return { network, start };
 }
 
-it('two senders with different channels on one server tell both channels', options, async (context) => {
-  const { start } = await openNetwork(context);
-  const channels = await serveTwoChannels(context.onTestFinished);
-  const first = await start('web-1', [], channels[0].address);
-  await start('web-2', [first.address], channels[1].address);
-  const told = (): string[] => channels.map((channel) => channel.told.join());
-  fillQueues(first, { orders: 5 });
-  await context.expect.poll(told, poll).toEqual(['Warning', 'Warning']);
-  fillQueues(first, { orders: 0 });
-  await context.expect.poll(told, { ...poll, timeout: 200_000 }).toEqual(['Warning,Resolved', 'Warning,Resolved']);
-});
+it.for(['different', 'equal'])(
+  'two senders tell both their channels on one server, whose checksums are %s',
+  options,
+  async (checksums, context) => {
+    const { start } = await openNetwork(context);
+    const channels = await serveTwoChannels(context.onTestFinished, checksums === 'equal');
+    const first = await start('web-1', [], channels[0].address);
+    await start('web-2', [first.address], channels[1].address);
+    const told = (): string[] => channels.map((channel) => channel.told.join());
+    fillQueues(first, { orders: 5 });
+    await context.expect.poll(told, poll).toEqual(['Warning', 'Warning']);
+    fillQueues(first, { orders: 0 });
+    await context.expect.poll(told, { ...poll, timeout: 200_000 }).toEqual(['Warning,Resolved', 'Warning,Resolved']);
+  },
+);
 
 it.for(['before', 'after'])(
   'a new sender that joins %s the lost sender is forgotten ends the open alert',
@@ -90,4 +95,29 @@ it('doctor lists the end of an authority, and a warning comes only in its last d
   expect((await findingsOf(node)).map(({ cause }) => cause)).not.toContain('certificate-expiring');
   await issueUnder(12);
   await expect.poll(aboutAuthority, poll).toMatchObject([{ findings: [{ severity: 'warning' }] }]);
+});
+
+it('a returning node does not bring back a silence after 200 further cancellations', options, async (context) => {
+  const { expect } = context;
+  const { network, start } = await openNetwork(context);
+  const host = await start('host-1', []);
+  const [signer, canceller] = [await start('host-2', [host.address]), await start('host-3', [host.address])];
+  const silencesAt = async (node: NodeProcess) => (await get<SilencesResponse>(node, '/v1/silences'))?.silences;
+  const post = async (node: NodeProcess, path: string) => {
+    const answer = await fetch(`http://127.0.0.1:${node.program.apiPort}/v1/silences${path}`, { method: 'POST' });
+    expect(answer.status).toBe(200);
+    return ((await answer.json()) as SilencesResponse).silences[0]?.id;
+  };
+  await expect.poll(() => get(signer, '/v1/self'), poll).toMatchObject({ counts: { alive: 3 } });
+  const id = await post(signer, '?node=host-1&for=7d');
+  await expect.poll(() => silencesAt(canceller), poll).toHaveLength(1);
+  await signer.kill('SIGTERM');
+  await post(canceller, `/${id}/cancel`);
+  await expect.poll(() => silencesAt(host), poll).toEqual([]);
+  for (let i = 0; i < 200; i++) await post(canceller, `/${await post(canceller, '?node=host-3&for=1h')}/cancel`);
+  await expect.poll(() => silencesAt(host), poll).toEqual([]);
+  await canceller.kill('SIGTERM');
+  const returned = network.run(signer.program);
+  await expect.poll(() => silencesAt(returned), poll).toEqual([]);
+  expect(await silencesAt(host)).toEqual([]);
 });

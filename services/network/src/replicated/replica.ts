@@ -100,7 +100,8 @@ export class Replica {
       ...kept.flatMap((item) => this.#load(item.entry, item)),
     ];
     this.#saved = this.entries();
-    if (options.confirmsStored === true) this.#unconfirmed = this.#saved.filter((entry) => kind.isCancellation?.(entry) !== true);
+    if (options.confirmsStored === true)
+      this.#unconfirmed = this.#saved.filter((entry) => kind.isCancellation?.(entry) !== true);
     this.#keep(stillKept);
     // The time of a lapse is saved at once, so that a restart does not announce the lapse again.
     if (this.#kept.length + kept.length > 0) this.#save();
@@ -165,7 +166,9 @@ export class Replica {
   }
 
   get #publishable(): readonly ReplicatedEntry[] {
-    return this.awaitsConfirmation ? this.entries().filter((entry) => !this.#unconfirmed.includes(entry)) : this.entries();
+    return this.awaitsConfirmation
+      ? this.entries().filter((entry) => !this.#unconfirmed.includes(entry))
+      : this.entries();
   }
 
   get #nowMs(): number {

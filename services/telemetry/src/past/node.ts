@@ -31,6 +31,9 @@ import { Losses, lossesFile } from './store/losses.ts';
 import { withTimeAsAge } from './store/series-recorder.ts';
 import { maxSeries, seriesFiles, SeriesStore } from './store/series-store.ts';
 
+/** A plug-in answers the questions from this type on. */
+const firstPlugInQuestionType = 128;
+
 function readSeriesLimit(text: string): Result<number> {
   return /^\d{1,4}$/.test(text) && Number(text) <= maxSeries
     ? { ok: true, value: Number(text) }
@@ -106,7 +109,7 @@ export const seriesFeature: Provider<
         if (event.type !== 'question-received') return asker.onEvent(event);
         const { question, payload } = event;
         // The handover answers the questions for a copy of a state.
-        if (decodePageQuestion(payload) !== null) return;
+        if (decodePageQuestion(payload) !== null || (payload[0] ?? 0) >= firstPlugInQuestionType) return;
         guard(async () => questions.answer(question, await ownAnswers.answer(question.asker, payload)));
       },
       stop: async () => void (await Promise.all([store.close(), longHistory.save()])),

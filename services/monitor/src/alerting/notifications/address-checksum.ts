@@ -9,12 +9,16 @@ function hashOf({ href }: URL): number {
   return createHash('sha256').update(href).digest().readUInt8(0);
 }
 
-/** Returns the checksum of a channel. The login is left out, because each sender may have its own login for one channel. */
-export function checksumOf(url: URL): number {
+/** Returns an address without its login, because each sender may have its own login for one channel. */
+export function channelOf(url: URL): URL {
   const channel = new URL(url);
   channel.username = '';
   channel.password = '';
-  return hashOf(channel);
+  return channel;
+}
+
+export function checksumOf(url: URL): number {
+  return hashOf(channelOf(url));
 }
 
 /**

@@ -17,6 +17,8 @@ export interface Sink extends NamedAddress {
   readonly isNamed?: boolean;
   /** Tells the address from other addresses on its server. The stored bundles of a dead sender may lack it. */
   readonly checksum?: number | undefined;
+  /** The checksum before checksum-conflicts.ts has raised it. */
+  readonly configuredChecksum?: number;
   /** The result of the receiver's `addressWarning`. */
   readonly warning?: string | undefined;
 }

@@ -24,6 +24,7 @@ import { checksumReadingOf } from './address-checksum.ts';
 import { readHeartbeatAddress, readSinks } from './addresses.ts';
 import { BehindCut } from './behind-cut.ts';
 import { withRecoveringResolvers, withRecoveringSenders } from './broken-line.ts';
+import { ChecksumConflicts } from './checksum-conflicts.ts';
 import { Deliveries } from './deliveries.ts';
 import { senderFindings } from './findings.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -90,6 +91,7 @@ type OwnNeeds = Needs<
   | 'exceptions'
   | 'storage'
   | 'registry'
+  | 'questions'
   | 'openReceiverTransport'
 > &
   Pick<NotifierOptions, 'explainEnd'> &
@@ -165,13 +167,15 @@ async function startSender(
   orphans: OrphanedAlerts,
 ): Promise<RunningFeature> {
   const { self, clock, network, registry } = context;
-  const { notify: sinks, notifyHeartbeat: heartbeatAddress } = context.settings;
+  const { notify, notifyHeartbeat: heartbeatAddress } = context.settings;
+  const state = await context.state(notificationState);
+  const conflicts = new ChecksumConflicts(context, notify, state.loaded ?? emptyState);
+  const { sinks } = conflicts;
   const client = context.openReceiverTransport(context);
   const lines = new Map(sinks.map((sink) => [sink, new Line(sink, client, clock)]));
   behindCut.lines = [...lines.values()];
   const heartbeat =
     heartbeatAddress && new Heartbeat(self.id, () => client.call(heartbeatAddress), clock.now().monotonicMs);
-  const state = await context.state(notificationState);
   // A new sender may end an outage that another sender has announced, so it continues the checks from its incident log.
   for (const finding of state.loaded ? [] : context.problems.interrupted())
     if (finding.key.startsWith('network/check:')) context.problems.resume({ finding });
@@ -222,6 +226,7 @@ async function startSender(
     }
   };
   context.scheduler.every(limits.tickMs, () => {
+    if (conflicts.update()) notifier.onChecksumChanged();
     notifier.onTick();
     setPace();
   });
@@ -229,6 +234,7 @@ async function startSender(
   return {
     readings: () => [...statuses().map(readingOfSink), ...checksums],
     onEvent: (event) => {
+      conflicts.onEvent(event);
       if (event.type === 'bundle-merged' && event.path === 'eager')
         notifier.onPushed(event.origin, event.bundle.timeMs);
       if (event.type === 'member-forgotten') notifier.repeatRecords();

@@ -107,6 +107,11 @@ export class Notifier {
     if (this.#view?.senders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
   }
 
+  /** Tells the other senders of a destination's new checksum. */
+  onChecksumChanged(): void {
+    this.#options.publish(receiptsKind, this.#parts.outlets.record, { isUrgent: true });
+  }
+
   /** A forgotten or restored sender may have had the only record of its messages, so a few senders repeat that record. */
   repeatRecords(): void {
     if (this.#parts.outlets.all.length === 0 || this.#parts.turns.rank(notificationsKind.name) >= activeSenders) return;

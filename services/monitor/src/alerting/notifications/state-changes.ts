@@ -29,7 +29,11 @@ export class StateChanges {
       end,
     ]);
     const lengths = Object.values(queues).map((items) => items.length);
-    const summary = JSON.stringify([counts.version, outlets.receipts.version, states, lengths]);
+    const raised = outlets.all.flatMap(({ sink: { name, checksum, configuredChecksum = checksum } }) =>
+      configuredChecksum === undefined || configuredChecksum === checksum ? [] : [[name, configuredChecksum] as const],
+    );
+    const checksums = Object.fromEntries(outlets.all.map(({ sink }) => [sink.name, sink.checksum ?? 0]));
+    const summary = JSON.stringify([counts.version, outlets.receipts.version, states, lengths, checksums]);
     if (summary === this.#summary) return null;
     this.#summary = summary;
     return {
@@ -38,7 +42,8 @@ export class StateChanges {
       queues,
       receipts: outlets.receipts.newest,
       takenAtMs: Object.fromEntries(outlets.all.map(({ sink, takenAtMs }) => [sink.name, takenAtMs])),
-      checksums: Object.fromEntries(outlets.all.map(({ sink }) => [sink.name, sink.checksum ?? 0])),
+      checksums,
+      ...(raised.length > 0 && { configuredChecksums: Object.fromEntries(raised) }),
     };
   }
 }

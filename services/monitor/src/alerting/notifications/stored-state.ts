@@ -22,6 +22,8 @@ export interface StoredState {
   readonly takenAtMs?: Readonly<Record<string, number>>;
   /** The checksum of each destination's address, by the name of the destination. Absent in the files up to 0.9.0. */
   readonly checksums?: Readonly<Record<string, number>>;
+  /** The original of each checksum that a conflict with another sender has raised, by the name of the destination. */
+  readonly configuredChecksums?: Readonly<Record<string, number>>;
 }
 
 export interface StoredItem extends QueuedItem {
@@ -62,7 +64,12 @@ export const notificationState: StateDeclaration<StoredState> = {
       announced: stored.list(stored.object({ finding }, { incidentId: stored.text, end })),
       queues: stored.map(stored.list(stored.object({ announcement: stored.object({ finding, counts }) }))),
     },
-    { receipts: stored.list(receipt), takenAtMs: stored.map(stored.time), checksums: stored.map(stored.integer) },
+    {
+      receipts: stored.list(receipt),
+      takenAtMs: stored.map(stored.time),
+      checksums: stored.map(stored.integer),
+      configuredChecksums: stored.map(stored.integer),
+    },
   ),
 };
 export const emptyState: StoredState = { counts: {}, announced: [], queues: {} };
