@@ -400,10 +400,10 @@ export const limits = {
   eventReorderMs: 100,
   /** A missing batch counts as a gap after this many requests without progress. */
   maxEventRequests: 12,
-  /** Maximum requests for the missing farewell of a restarted program. Its new events wait meanwhile, so the limit is lower. */
-  maxFarewellRequests: 3,
   /** Maximum size of the logged batches of one origin in the answer to one graft. */
   maxEventRepairBytes: 65_536,
+  /** Maximum requests for the missing farewell of a restarted program. Its new events wait meanwhile, so the limit is lower. */
+  maxFarewellRequests: 3,
   /** Maximum number of incarnations of one program whose events a member keeps. */
   maxEventRuns: 64,
   /** Maximum number of wholly missed incarnations that a member fetches when a program returns. */
