@@ -108,7 +108,8 @@ export class Families {
   open(definition: FamilyDefinition): Family {
     const { name, type, help } = definition;
     const key = isDistribution(definition) ? `${type} ${name}` : name;
-    const family = this.#families.getOrInsertComputed(key, () => new Family(this.#texts, definition));
+    const family = this.#families.get(key) ?? new Family(this.#texts, definition);
+    this.#families.set(key, family);
     if (family.type !== type) family.type = 'untyped';
     family.help ??= help;
     return family;

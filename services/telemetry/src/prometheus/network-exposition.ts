@@ -286,7 +286,9 @@ function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): Re
       const name = familyName(metric);
       const family = reservedNames.has(name) ? `exported_${name}` : name;
       const labels = formatLabels(toLabels(metric.attributes, nodeLabels));
-      const series = seriesByKey.getOrInsertComputed(`${family}{${labels}`, () => ({ lastNode: '' }));
+      const key = `${family}{${labels}`;
+      const series = seriesByKey.get(key) ?? { lastNode: '' };
+      seriesByKey.set(key, series);
       return [id, { family, labels, namesCluster: labels.includes(`${clusterLabel}=`), series }];
     }),
   );
