@@ -154,19 +154,20 @@ export class ConditionMonitor {
     return { rules, current: this.#current };
   }
 
-  /** Adds one warning for all rules that the budget cuts, under the name of the first such rule. */
-  #withBudgetNotice(notices: readonly Notice[]): readonly Notice[] {
+  /** Returns one warning for all rules that the budget cuts, under the name of the first such rule. */
+  #budgetNotices(): Notice[] {
     const [first, ...others] = this.rules.filter((rule) => describeBudgetCut(rule) !== null);
-    if (first === undefined) return notices;
+    if (first === undefined) return [];
     const id = `rule-doubtful:${first.name}`;
     const value = `${describeBudgetCut(first)}${others.length === 0 ? '' : `. Further such rules: ${others.length}`}`;
-    const notice = { id, text: `The rule ${first.name} is doubtful: ${value}`, facts: { value, rule: first.name } };
-    return [notice, ...notices.filter((other) => other.id !== id)];
+    return [{ id, text: `The rule ${first.name} is doubtful: ${value}`, facts: { value, rule: first.name } }];
   }
 
   #changes({ monotonicMs, wallMs }: Now): ConditionChanges | null {
     const previous = this.#all;
-    const notices = this.#withBudgetNotice(this.#notices).map((notice): Condition => {
+    const ofBudget = this.#budgetNotices();
+    const otherNotices = this.#notices.filter(({ id }) => id !== ofBudget[0]?.id);
+    const notices = [...ofBudget, ...otherNotices].map((notice): Condition => {
       const sinceMs = previous.get(notice.id)?.sinceMs ?? Math.round(wallMs);
       return { ...notice, severity: 'warning', sinceMs, metric: '', value: 0, threshold: 0 };
     });
@@ -174,7 +175,9 @@ export class ConditionMonitor {
       this.rules.flatMap((rule) => rule.conditions()),
       this.#current,
     );
-    const sorted = worstFirst([...firing, ...notices], [...previous.keys()]);
+    // The budget's warning comes first, because the many rules that exceed the budget would otherwise crowd it out.
+    const preferredIds = new Set([...ofBudget.map(({ id }) => id), ...previous.keys()]);
+    const sorted = worstFirst([...firing, ...notices], [...preferredIds]);
     const all = new Map(sorted.map((condition) => [condition.id, condition]));
     const current = withOverflow([...all.values()]).map((condition) =>
       this.#explained(condition, !previous.has(condition.id)),

@@ -47,8 +47,8 @@ it('rules beyond the budget are refused whole with one warning, until they fit a
   const monitor = new ConditionMonitor({ ...copies(14, windowed), last: { ...deep, where: { queue: ['q0'] } } });
   const readings = depths((i) => (i === 0 ? 9 : 0));
   expect(monitor.update(readings, true, at(0))?.current.map(({ text }) => text)).toEqual([
-    'q0 is deep',
     'The rule deep-12 is doubtful: it is not evaluated, since the budget of 1,250,000 pairs of a rule and a series is used up. Select fewer series with "where". Further such rules: 1',
+    'q0 is deep',
   ]);
   expect(reportOwnRules(monitor.rules, new Map(), metrics)[13]?.doubts).toEqual([expect.stringContaining('budget')]);
   expect(monitor.update([], false, at(1))).toBeNull();
