@@ -30,7 +30,9 @@ it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))(
   'a host requests only the front page, and doctor offers the path of the other backend',
   async () => {
     const prepare = (host: Host) => (host.name === 'host-1' ? startNginx(host) : undefined);
-    const fleet = await TestHosts.start({ hosts: 2, senders: [1], prepare });
+    // A node in a container, as in CI, reads the sites of a web server only with this setting.
+    const settings = { STARLING_CONSUMERS: 'true' };
+    const fleet = await TestHosts.start({ hosts: 2, senders: [1], settings, prepare });
     const requested = () => new Set(readFileSync(fleet.host(1).pathOf('/srv/paths'), 'utf8').match(/.+/g));
     const doctor = async () => (await fleet.starling('doctor')).output;
     await expect.poll(requested, poll).toContain('/');
