@@ -110,8 +110,9 @@ export class HostEnds implements Ends {
     );
   }
 
-  /** False if another node says something about this machine that a scan must answer. */
+  /** False while a port hangs, or if another node says something about this machine that a scan must answer. */
   get mayRest(): boolean {
+    if (this.ports.needsScans(this.#context.clock.now().monotonicMs)) return false;
     return this.#servers.size === 0 && [...this.#clients.values()].every(({ uses }) => uses.length === 0);
   }
 
