@@ -141,7 +141,8 @@ describe('all documents', () => {
     // Documents in test/ also name variables of the tests. Only the command line reads the login file.
     const settings = new Set([...nodeSettings, ...gatewaySettings].map(({ variable }) => variable));
     for (const [, variable = ''] of textOf('compose.yaml').matchAll(/\$\{(STARLING_\w+)/g)) settings.add(variable);
-    const metrics = new Set(metricNames);
+    // starling_replica is a label.
+    const metrics = new Set([...metricNames, 'starling_replica']);
     const alertNames = new Set([...alerts.map(({ alert }) => alert), ...[...findingKinds.keys()].map(alertNameOf)]);
     const unknown = [
       ...named(/\b(STARLING_(?!TEST_|LABLES|GATEWAY_LOGIN_FILE)[A-Z_]+[A-Z])\b/g).filter(

@@ -26,6 +26,7 @@ const extendedKinds = [
   'reached-ports',
   'outages',
   'receipts',
+  'served-ports',
 ];
 /** Returns how many lists a kind has gained since its first release. */
 const additionsOf = (name: string): number =>

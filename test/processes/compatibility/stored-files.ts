@@ -65,6 +65,9 @@ export function unpackedName(name: string): string {
 const declaration =
   /\bname: '(?<file>[\w.-]+)',\s+maxBytes\b[^\n]*?,\s+content:|\b(?:replicatedKind\(|EntryKind = )\{\s+name: '(?<kind>[\w-]+)'/g;
 
+/** Nodes hand these states to each other, and never store them. */
+const unstoredStates = ['silence-keys'];
+
 /** Returns the files of the data directory that the sources declare, including files that only some nodes write. */
 export function declaredDataFiles(): string[] {
   const sources = ['gossip', 'network', 'telemetry', 'monitor', 'node']
@@ -73,6 +76,7 @@ export function declaredDataFiles(): string[] {
     .filter((path) => !/\.(?:test|fixture)\.ts$/.test(path));
   const declared = sources
     .flatMap((path) => [...readFileSync(path, 'utf8').matchAll(declaration)])
-    .map(({ groups }) => groups?.['file'] ?? `${groups?.['kind']}.json`);
+    .map(({ groups }) => groups?.['file'] ?? `${groups?.['kind']}.json`)
+    .filter((name) => !unstoredStates.includes(name));
   return [...new Set(['identity.key', 'incarnation', ...declared])].sort();
 }

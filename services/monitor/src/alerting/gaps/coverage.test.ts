@@ -31,7 +31,13 @@ function coverageOf(scene: Scene, findings: readonly Finding[] = []): Coverage {
   const attributes = { kind: 'mount', source: '/iso', reason: 'it is read-only' };
   const metrics = { a: { name: 'starling.source.unmeasured', attributes } };
   return new Coverage({
-    network: { asOf: () => asOf, statuses: () => nodes, record, metrics: () => metrics } as never,
+    network: {
+      asOf: () => asOf,
+      statuses: () => nodes,
+      record,
+      metrics: () => metrics,
+      snapshotOf: () => undefined,
+    } as never,
     policy: () => null,
     findings: () => findings,
     countExpected: () => ({
