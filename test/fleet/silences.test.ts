@@ -73,7 +73,8 @@ it('a returning node does not bring back a silence whose cancellation a full lis
   const from = 'host-3';
   fleet.machine('host-4').cutPower();
   await fleet.api('cancelSilence', { from, params: { id } });
-  await fleet.run('1s');
+  // The absent nodes must count as failed first, or host-3 would answer their last records with a new cancellation.
+  await fleet.run('30s');
   for (let i = 0; i < 200; i++) {
     const { silences } = await fleet.api('addSilence', { from, query: { node: from, for: '1h' } });
     await fleet.api('cancelSilence', { from, params: { id: silences[0]?.id ?? '' } });
