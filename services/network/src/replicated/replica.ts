@@ -44,7 +44,10 @@ export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
   readonly onKept?: (kept: readonly KeptEntry[]) => void;
   /** True if nobody may sign. The node then sets no room aside for the file. */
   readonly expectsNoEntry?: boolean;
-  /** Holds the entries from the file back until `confirm` is called, because they may have been cancelled meanwhile. */
+  /**
+   * Holds the entries from the file back until `confirm` is called, and ignores the last records of absent members. Such
+   * entries may have been cancelled meanwhile.
+   */
   readonly confirmsStored?: boolean;
   /** Returns true if the author of `next` cannot have known the entry that `next` replaces. */
   readonly hasCrossed?: (replaced: ReplicatedEntry, next: ReplicatedEntry) => boolean;
@@ -57,7 +60,7 @@ export interface ReplicaHost {
   /** Returns the entries that a member publishes; undefined if the member has no readable record of the kind. */
   readonly entriesOf: (node: NodeId) => readonly ReplicatedEntry[] | undefined;
   /** Calls the listener whenever any member publishes a new record of the kind. */
-  readonly onEntries: (listener: (entries: readonly ReplicatedEntry[]) => void) => void;
+  readonly onEntries: (listener: (entries: readonly ReplicatedEntry[], publisher?: NodeId) => void) => void;
   readonly publish: (entries: readonly ReplicatedEntry[], options: { isUrgent: boolean }) => void;
   readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
   readonly scheduler: Scheduler;
@@ -87,6 +90,7 @@ export class Replica {
   #roundsWaited = 0;
   #wasFull = false;
   #hasReceivedEntries = false;
+  #hasSaved = false;
 
   constructor(host: ReplicaHost, options: ReplicaOptions, state: State<SavedEntries>) {
     const { kind, maySign } = options;
@@ -105,7 +109,7 @@ export class Replica {
     this.#keep(stillKept);
     // The time of a lapse is saved at once, so that a restart does not announce the lapse again.
     if (this.#kept.length + kept.length > 0) this.#save();
-    host.onEntries((entries) => this.#merge(entries));
+    host.onEntries((entries, publisher) => this.#onRecord(entries, publisher));
     host.scheduler.every(repeatRoundMs, () => this.#round());
   }
 
@@ -126,7 +130,7 @@ export class Replica {
 
   /** True if this node has ever had an entry, in this run or an earlier run. */
   get hasHadEntries(): boolean {
-    return this.#state.loaded !== null || this.#hasReceivedEntries || this.#saved.length > 0;
+    return this.#state.loaded !== null || this.#hasSaved;
   }
 
   /** Drops the held-back entries that are no longer in force, and lets this node publish the others. */
@@ -225,6 +229,13 @@ export class Replica {
     this.#save();
   }
 
+  #onRecord(entries: readonly ReplicatedEntry[], publisher: NodeId | undefined): void {
+    const isAbsent = (): boolean => this.#host.members().some(({ id, state }) => id === publisher && state !== 'alive');
+    // The next round merges the record if its publisher has returned by then.
+    if (this.#options.confirmsStored === true && entries.length > 0 && isAbsent()) this.#hasReceivedEntries = true;
+    else this.#merge(entries);
+  }
+
   #merge(entries: readonly ReplicatedEntry[]): void {
     this.#hasReceivedEntries ||= entries.length > 0;
     const { isFull } = this.#set.merge(entries, this.#nowMs);
@@ -283,6 +294,7 @@ export class Replica {
   #save(): void {
     // The state is tracked only from the first change on, so that a network without entries has no file.
     this.#state.track(() => ({ entries: this.#saved, kept: this.#kept }));
+    this.#hasSaved = true;
     void this.#state.save();
   }
 }

@@ -41,7 +41,7 @@ export function replicate(context: ReplicaContext, options: ReplicaOptions): Pro
       self,
       members: () => network.statuses(),
       entriesOf: (node) => network.record(kind, node),
-      onEntries: (listener) => network.onRecord(kind, (_, entries) => context.guard(() => listener(entries))),
+      onEntries: (listener) => network.onRecord(kind, (node, entries) => context.guard(() => listener(entries, node))),
       publish: (entries, urgency) => context.publish(kind, entries, urgency),
       state,
       scheduler,
