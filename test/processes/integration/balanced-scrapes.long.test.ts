@@ -169,7 +169,9 @@ it.skipIf(skipReason !== '')(
     await restarted.kill(outage.kind === 'crash' ? 'SIGKILL' : 'SIGTERM');
     await reach(outage.to);
     network.run(restarted.program);
-    const seconds = story.seconds + (2 * counterDelayMs) / 1_000;
+    // The first whole window begins when every node can serve the counters of the restarted node again.
+    const wholeFrom = outage.to + counterDelayMs / 1_000 + 2 * scrapeSeconds + windowSeconds;
+    const seconds = wholeFrom + 7 * scrapeSeconds;
     await Promise.all([reach(seconds), programsPlayed]);
 
     const ask = async (query: string, from: number): Promise<Line[]> => {
@@ -205,8 +207,6 @@ it.skipIf(skipReason !== '')(
       ...programs.map(({ name }) => [`system_cpu_time_seconds_total{node="${name}"}`, cpus().length] as const),
       ...countersOf(story).map(({ owner, pieces }) => [`jobs_total{file="${owner}"}`, pieces[0]!.value] as const),
     ];
-    // The first whole window begins when every node can serve the counters of the restarted node again.
-    const wholeFrom = outage.to + counterDelayMs / 1_000 + 2 * scrapeSeconds + windowSeconds;
     for (const [selector, truth] of truths) {
       const sharesFrom = async (from: number): Promise<number[]> => {
         const [line] = await ask(`sum(rate(${selector}[${windowSeconds}s])) / ${truth}`, from);
