@@ -240,15 +240,35 @@ describe('the budget of series', () => {
     Array.from({ length: count }, (_, i) => `${name}{i="${i}"} ${i}\n`).join('');
 
   it('may be taken by one file', async () => {
-    machine.write('a.prom', queues('a', 20_001));
+    machine.write('a.prom', queues('a', 20_000));
     const files = open();
     expect(Object.keys(await files.values())).toHaveLength(20_000);
-    expect(files.reasons()).toEqual([expect.stringMatching(/^line 20001: .* together may have 20,000 series/)]);
+    expect(files.reasons()).toEqual([undefined]);
+  });
+
+  it('leaves out a whole metric, wherever its lines are, and keeps the other metrics and files', async () => {
+    machine.write('a.prom', `small{i="1"} 1\n${queues('a', 20_000)}small{i="2"} 2\na{i="last"} 3\n`);
+    machine.write('b.prom', 'b 4\n');
+    const files = open();
+    expect(await files.values()).toEqual({ 'small{i="1"}': 1, 'small{i="2"}': 2, b: 4 });
+    expect(files.reasons()).toEqual([
+      expect.stringMatching(/^the metric a is left out: .* together may have 20,000 series/),
+      undefined,
+    ]);
+  });
+
+  it('leaves out a whole histogram of an exporter that fits only without the exporter before it', async () => {
+    const pages = [queues('a', 19_998), '# TYPE t histogram\nt_bucket{le="+Inf"} 1\nt_sum 1\nt_count 1\nb 1\n'];
+    const exporters = await Promise.all(pages.map((page) => startExporter((_, response) => response.end(page))));
+    const telemetry = open({ exporters, selected: ['a', 't', 'b'] });
+    const names = new Set(Object.keys(await telemetry.values()).map((id) => id.split('{')[0]));
+    expect(names).toEqual(new Set(['a', 'b']));
+    expect(telemetry.reasons()).toEqual([undefined, expect.stringMatching(/^the metric t is left out/)]);
   });
 
   it('goes to jobs first, and no file is opened once it is spent', async () => {
     machine.write('a.prom', queues('a', 19_998));
-    machine.write('b.prom', queues('b', 2));
+    machine.write('b.prom', `${queues('b', 2)}last 1\n`);
     for (const name of ['c', 'd', 'e']) machine.write(`${name}.prom`, queues(name, 2));
     machine.write('starling-job-backup.prom', 'starling_job_exit_code{job_name="backup"} 1\n');
     const reader = readerAt();
@@ -261,13 +281,13 @@ describe('the budget of series', () => {
     expect(reports.map(({ reason }) => reason)).toEqual([
       undefined,
       undefined,
-      expect.stringContaining('only the first 1 series are read'),
+      expect.stringContaining('the metric b is left out'),
       expect.stringMatching(/^c.prom and 2 more are not read: /),
     ]);
 
     machine.remove('a.prom');
     const later = await collect(new AbortController().signal);
-    expect(later.measurements.filter(({ rank }) => rank === 'user')).toHaveLength(8);
+    expect(later.measurements.filter(({ rank }) => rank === 'user')).toHaveLength(9);
     expect(later.reports.filter(({ state }) => state !== 'ok')).toEqual([]);
   });
 });

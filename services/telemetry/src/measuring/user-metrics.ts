@@ -19,7 +19,8 @@ import { ScrapeSelection } from './scrape-selection.ts';
 import { sourceId } from './source-states.ts';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.ts';
 import { UntypedCounters } from './untyped-counters.ts';
-import { type MetricsText, metricsFileReader, readExporter, type SeriesBudget } from './user-sources.ts';
+import { type MetricsText, metricsFileReader, readExporter } from './user-sources.ts';
+import { describeOmitted, type SeriesBudget, WholeMetrics } from './whole-metrics.ts';
 
 export interface UserMetricSources {
   /** Every *.prom in this directory is read; null for none. */
@@ -50,6 +51,8 @@ const lookbackMs = 5 * 60_000;
 const jobFilePrefix = 'starling-job-';
 /** A file that hangs holds one of the four threads of Node.js. */
 const maxWaitingFiles = 2;
+/** Each file that loses metrics is a failure of its own, so the budget counts as spent after so many of these files. */
+const maxCutFiles = 4;
 
 interface Source {
   readonly kind: 'directory' | 'file' | 'exporter';
@@ -67,12 +70,14 @@ type Series = ReadonlyMap<string, Measurement>;
 /** What one round has left of the budget. A source is read only as far as the rest allows, which bounds the memory. */
 class Budget {
   rest: SeriesBudget = wholeBudget;
+  #cutFiles = 0;
 
   get isSpent(): boolean {
-    return this.rest.series <= 0 || this.rest.seriesCharacters <= 0;
+    return this.rest.series <= 0 || this.rest.seriesCharacters <= 0 || this.#cutFiles >= maxCutFiles;
   }
 
-  take({ size }: MetricsText): void {
+  take({ size, omitted }: MetricsText): void {
+    if (omitted.length > 0) this.#cutFiles += 1;
     const { series, seriesCharacters } = this.rest;
     this.rest = { series: series - size.series, seriesCharacters: seriesCharacters - size.seriesCharacters };
   }
@@ -242,9 +247,10 @@ function addSource(
 ): { readonly series: Series; readonly report: SourceReport } {
   const { name, outcome } = source;
   const { owners, counts } = round;
-  const { value: text } = outcome;
+  const text = outcome.value && withinRest(outcome.value, wholeBudget.series - counts.read);
   const { series, error } = text === undefined ? { series: new Map() } : readSeries(source, text, previous, round);
-  const reason = outcome.reason ?? (text?.isCut === true ? `${text.error}: ${budgetText}` : (text?.error ?? error));
+  const omitted = describeOmitted(text?.omitted ?? []);
+  const reason = outcome.reason ?? (omitted === undefined ? (text?.error ?? error) : `${omitted}: ${budgetText}`);
   // While a source has an error, a missing series is unknown and not gone.
   for (const [id, measurement] of reason === undefined && outcome.state === 'ok' ? [] : previous) {
     if (owners.has(id) || counts.kept >= wholeBudget.series) continue;
@@ -253,6 +259,14 @@ function addSource(
     counts.kept += 1;
   }
   return { series, report: reportOf(source, reason, series.size) };
+}
+
+/** Leaves out the metrics of a text for which the earlier sources have left no room. */
+function withinRest(text: MetricsText, series: number): MetricsText {
+  if (text.series.length <= series) return text;
+  const metrics = new WholeMetrics({ ...wholeBudget, series });
+  for (const one of text.series) metrics.add(one);
+  return { ...text, series: metrics.series, omitted: [...text.omitted, ...metrics.omitted] };
 }
 
 /** Returns the series of a text, and the error of the first line that gives no value. */
@@ -270,7 +284,7 @@ function readSeries(
     const { one, formerAttributes } = labelByExporter(given, source);
     const id = idOf(one);
     const original = withTimestampMs(one, text.timestampUnitMs);
-    const error = errorOfSeries(original, owners.get(id), name, counts.read);
+    const error = errorOfSeries(original, owners.get(id), name);
     if (error !== null) {
       firstError ??= `line ${one.line}: ${error}`;
       continue;
@@ -384,12 +398,10 @@ function errorOfSeries(
   { name, timestampMs = 0 }: OriginalSeries,
   owner: string | undefined,
   source: string,
-  count: number,
 ): string | null {
   if (reservedName.test(name)) return `the name ${name} is reserved for metrics of the machine`;
   if (owner !== undefined) return owner === source ? 'the series appears twice' : `the series is also in ${owner}`;
-  if (Math.abs(timestampMs) > maxTimeMs) return 'the timestamp after the value is no date';
-  return count < wholeBudget.series ? null : budgetText;
+  return Math.abs(timestampMs) > maxTimeMs ? 'the timestamp after the value is no date' : null;
 }
 
 export function defineMetric({ name, labels, type }: PrometheusSeries, exponent: number): MetricDefinition {

@@ -7,6 +7,7 @@ import { TextDecoder } from 'node:util';
 import type { Host, OpenFile } from '../machine/host.ts';
 import { encodingOf } from '@starling/runtime';
 import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.ts';
+import { describeOmitted, isWithin, type SeriesBudget, WholeMetrics } from './whole-metrics.ts';
 
 /** What a file or a page of an exporter contains. */
 export interface MetricsText {
@@ -16,16 +17,10 @@ export interface MetricsText {
   readonly modifiedAtMs?: number;
   /** What the series take of a budget. */
   readonly size: SeriesBudget;
-  /** True if the budget has ended the reading. */
-  readonly isCut: boolean;
+  /** The names of the metrics for which the budget has no room. */
+  readonly omitted: readonly string[];
   /** The unit of the series' timestamps. */
   readonly timestampUnitMs: number;
-}
-
-export interface SeriesBudget {
-  /** Selected series, and the characters of their names, labels and help texts. */
-  readonly series: number;
-  readonly seriesCharacters: number;
 }
 
 export interface TextLimits extends SeriesBudget {
@@ -39,6 +34,8 @@ export interface TextLimits extends SeriesBudget {
 const textLimits = { bytes: 128 * 2 ** 20, errors: 1_000, keepsDetails: true } as const;
 /** The event loop runs after each so many lines. */
 const linesPerTurn = 256;
+/** The reading ends when so many metrics are left out, which bounds the memory for their names. */
+const maxOmittedMetrics = 1_000;
 const maxRedirects = 3;
 const blockBytes = 512;
 /** A file up to this size is parsed only when its bytes have changed. */
@@ -69,17 +66,13 @@ export function metricsFileReader(
         isComplete,
       );
       const text = reader.result();
-      parsed = bytes === null || text.isCut ? null : { bytes, text };
+      parsed = bytes === null || text.omitted.length > 0 ? null : { bytes, text };
       hadFinalLineFeed ||= reader.hasFinalLineFeed;
       return { ...text, modifiedAtMs: status.mtimeMs };
     } finally {
       await file.close();
     }
   };
-}
-
-function isWithin(size: SeriesBudget, budget: SeriesBudget): boolean {
-  return size.series <= budget.series && size.seriesCharacters <= budget.seriesCharacters;
 }
 
 /** Converts a file that begins with the byte order mark of UTF-16, and passes any other file on. */
@@ -151,21 +144,25 @@ export function openPage(options: RequestOptions): Promise<IncomingMessage> {
 /** Keeps only the selected series of a text. */
 export class TextReader {
   hasFinalLineFeed = false;
-  /** The limit of size that has ended the reading, in words. */
-  reachedLimit: string | undefined;
   readonly #parser: PrometheusParser;
   readonly #limits: TextLimits;
-  readonly #series: PrometheusSeries[] = [];
+  readonly #metrics: WholeMetrics;
   #bytes = 0;
-  #characters = 0;
   #errors = 0;
   #error: string | undefined;
   #isFull = false;
-  #isCut = false;
 
   constructor(isSelected: (name: string) => boolean, limits: TextLimits) {
-    this.#parser = new PrometheusParser(isSelected);
+    this.#metrics = new WholeMetrics(limits);
+    this.#parser = new PrometheusParser((name) => isSelected(name) && !this.#metrics.omitted.has(name));
     this.#limits = limits;
+  }
+
+  /** What a limit of size has left out, in words. */
+  get reachedLimit(): string | undefined {
+    const { bytes } = this.#limits;
+    const ofBytes = this.#bytes > bytes ? `only the first ${bytes / 2 ** 20} MiB are read` : undefined;
+    return describeOmitted(this.#metrics.omitted) ?? ofBytes;
   }
 
   /** True once a limit has ended the reading. */
@@ -207,10 +204,10 @@ export class TextReader {
   result(): MetricsText {
     const others = this.#errors > 1 ? ` (${this.#errors} lines are invalid)` : '';
     return {
-      series: this.#series,
-      error: this.#error && this.#error + others,
-      size: { series: this.#series.length, seriesCharacters: this.#characters },
-      isCut: this.#isCut,
+      series: this.#metrics.series,
+      error: this.reachedLimit ?? (this.#error && this.#error + others),
+      size: this.#metrics.size,
+      omitted: [...this.#metrics.omitted],
       timestampUnitMs: this.#parser.isOpenMetrics ? 1_000 : 1,
     };
   }
@@ -218,7 +215,7 @@ export class TextReader {
   #parse(part: Uint8Array): Iterable<ParsedLine> {
     this.#bytes += part.length;
     if (this.#bytes > this.#limits.bytes) {
-      this.#stop(`only the first ${this.#limits.bytes / 2 ** 20} MiB are read`);
+      this.#isFull = true;
       return [];
     }
     this.hasFinalLineFeed = part.at(-1) === 0x0a;
@@ -233,17 +230,8 @@ export class TextReader {
       return;
     }
     if (result.detail !== undefined && this.#limits.keepsDetails !== true) return;
-    const help = result.family === this.#series.at(-1)?.family ? '' : (result.family.help ?? '');
-    this.#characters += result.name.length + Object.entries(result.labels).join('').length + help.length;
-    this.#isCut = !isWithin({ series: this.#series.length + 1, seriesCharacters: this.#characters }, this.#limits);
-    if (this.#isCut) this.#stop(`only the first ${this.#series.length} series are read`, `line ${result.line}: `);
-    else this.#series.push(result);
-  }
-
-  #stop(reason: string, place = ''): void {
-    this.reachedLimit = reason;
-    this.#error = place + reason;
-    this.#isFull = true;
+    this.#metrics.add(result);
+    this.#isFull = this.#metrics.omitted.size >= maxOmittedMetrics;
   }
 }
 

@@ -65,8 +65,8 @@ it('Prometheus gets no part of a metric that is cut or has an invalid series, an
   pages = { a: `first 1\nlong{a="b"} 1\nlong{a="${'x'.repeat(500)}"} 1\n# TYPE wait histogram\n${buckets}last 1\n` };
   await rounds([pod('a')]);
   expect([exported(), applications.obstacles.get('shop/web')?.text]).toEqual([
-    ['first 1'],
-    'Prometheus does not get wait and the metrics after it',
+    ['first 1', 'last 1'],
+    'Prometheus does not get wait',
   ]);
   expect(applications.series().map(({ metric }) => metric.name)).toContain('last');
 });

@@ -59,10 +59,10 @@ export class ExportedPages {
 
   /** Takes a page that was read to its end or to a limit. Returns why whole metrics are left out, if any are. */
   take(target: Target, reader: TextReader, readAtMs: number): Obstacle | null {
-    const { series: lines } = reader.result();
+    const { series: lines, omitted } = reader.result();
     const masked = new Map<string, Labels | null>();
     const mask = this.#maskerOf(target, masked);
-    // A limit ends the reading in the middle of the last metric.
+    // The reading may have ended in the middle of the last metric.
     const cutName = reader.isFull ? lines.at(-1)?.family.name : undefined;
     const invalidNames = new Set<string>();
     const series = lines.flatMap((line): OriginalSeries | [] => {
@@ -73,8 +73,10 @@ export class ExportedPages {
     });
     const whole = series.filter(({ family }) => family.name !== cutName && !invalidNames.has(family.name));
     this.#pages.set(target.name, { series: whole, masked, readAtMs });
-    if (cutName === undefined || invalidNames.has(cutName)) return reader.isFull ? describeCut('some metrics') : null;
-    return describeCut(`${cutName} and the metrics after it`);
+    if (cutName !== undefined && !invalidNames.has(cutName)) return describeCut(`${cutName} and the metrics after it`);
+    const [first, ...others] = omitted;
+    if (first !== undefined) return describeCut(others.length === 0 ? first : `${first} and ${others.length} more`);
+    return reader.isFull ? describeCut('some metrics') : null;
   }
 
   series(nowMs: number): OriginalSeries[] {

@@ -13,7 +13,7 @@ import { isSelected, type Obstacle, type Page, unreadable } from './target.ts';
 export interface Scrape {
   readonly samples: readonly Sample[] | null;
   readonly obstacle: Obstacle | null;
-  /** The names of the metrics of which some series are left out. */
+  /** The names of the metrics of which some or all series are left out. */
   readonly cutMetrics?: readonly string[];
   /** True if the counters of the page do not continue the counters of the previous page. */
   readonly lacksEvents?: boolean;
@@ -79,7 +79,7 @@ export class Replica {
     if (!page.isStillOwn()) return { samples: null, obstacle: null };
     if (failure !== null && !reader.isFull) return { samples: null, obstacle: describeFailure(page, failure) };
     for (const one of failure === null ? readers : []) if (!one.isFull) one.end(true);
-    const { series, error } = reader.result();
+    const { series, error, omitted } = reader.result();
     const limit = describeLimit(reader.reachedLimit);
     if (series.length === 0 && error !== undefined)
       return { samples: null, obstacle: limit ?? unreadable(`port ${port}: the page is not in the Prometheus format`) };
@@ -89,12 +89,13 @@ export class Replica {
       followsFailure: this.hasMissedRound,
       atMs: roundMs,
     });
-    // A limit ends the reading in the middle of the last metric.
-    const lastNames = series.slice(limit === null ? series.length : -1).map(({ name }) => name);
+    // The reading may have ended in the middle of the last metric.
+    const lastNames = series.slice(reader.isFull ? -1 : series.length).map(({ name }) => name);
+    const omittedNames = omitted.flatMap((name) => [name, `${name}_sum`, `${name}_count`]);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
     const { lacksEvents } = this.#counters;
     const isCopied = failure === null || copy?.isFull === true;
-    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], lacksEvents, isCopied };
+    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames, ...omittedNames], lacksEvents, isCopied };
   }
 
   #take(series: readonly PrometheusSeries[], reading: PageReading): TakenPage {
