@@ -10,10 +10,12 @@ import {
 } from './combined-series.ts';
 import type { Scrape } from './replica.ts';
 import { scrapeIntervalMs } from './rising-total.ts';
+import { isMachineName } from './series-names.ts';
 import type { Period } from './stated-total.ts';
 import type { Obstacle, Target } from './target.ts';
+import { familyOf, surplusFamilies } from './whole-metrics.ts';
 
-const limits = { seriesOfOne: 500, seriesOfAll: 5_000 } as const;
+const limits = { seriesOfOne: 500, seriesOfAll: 5_000, markedNames: 64, markedNameLength: 400 } as const;
 /** A container without a health check counts as ready at once, so its program gets this time to start. */
 const startupMs = 2 * 60_000;
 
@@ -48,7 +50,7 @@ export class Services {
     return [...this.#byService.values()].flatMap((application) => {
       const { stored, source, state, cutMetrics, olderSeries, interruptedUntilMs, risesUntilMs } = application;
       const isInterrupted = sinceMs < interruptedUntilMs;
-      return stored.flatMap((one) => {
+      const readings = stored.flatMap((one) => {
         const { metric } = one;
         // The counters of an application that has left stay until the recorder has their last increase.
         if (state === 'left' && (metric.type === 'gauge' || sinceMs >= risesUntilMs)) return [];
@@ -57,6 +59,7 @@ export class Services {
         const isCut = cutMetrics.has(metric.name);
         return { metric, value, readAtMs, source, isCut, isInterrupted, isOlderThanNode: olderSeries.has(one) };
       });
+      return [...readings, ...marksOf(application)];
     });
   }
 
@@ -109,7 +112,7 @@ export class Application {
   olderSeries: ReadonlySet<ReplicaSeries> = new Set();
   /** The names of the ready replicas that have failed for longer than any deployment. */
   lostReplicas: ReadonlySet<string> = new Set();
-  /** The names of the metrics of which some series are left out. */
+  /** The names of the metrics of which some or all series are left out. */
   cutMetrics: ReadonlySet<string> = new Set();
   obstacle: Obstacle | null = null;
   state: ApplicationState = 'unknown';
@@ -178,20 +181,49 @@ export class Application {
     const room = Math.min(limits.seriesOfOne, share);
     const periods = new Map(results.flatMap(({ target, period }) => (period ? [[target.name, period]] : [])));
     const round = { samples: counted, answered, failing, periods, atMs: nowMs };
-    const { series, cutMetrics } = combineSamples(this.series, round, room);
-    const present = series.flatMap(({ isAbsent, replicas }) => (isAbsent ? [] : replicas));
+    const { series, surplus } = combineSamples(this.series, round, room);
     this.series = series;
     this.risesUntilMs = nowMs + scrapeIntervalMs;
-    this.stored = present.slice(0, share);
-    const unstored = present.slice(share).map(({ metric }) => metric.name);
+    const beyondShare = this.#chooseStored(surplus, share, nowMs);
+    const leftOut = new Set([...surplus, ...beyondShare]);
+    const unstored = counted.flatMap(({ metric }) => (leftOut.has(familyOf(metric)) ? metric.name : []));
     // A replica that has never answered has no series whose unknown values would mark a chart.
     const lacksReplica = results.some(({ replica }) => !replica.hasAnswered && failedMs(replica, nowMs) >= startupMs);
     const cutByPages = lacksReplica
       ? series.map(({ metric }) => metric.name)
       : results.flatMap((result) => result.cutMetrics ?? []);
-    this.cutMetrics = new Set([...cutMetrics, ...unstored, ...cutByPages]);
-    return cutMetrics.length > 0 ? describeCut(room, cutMetrics) : describeCut(share, [...new Set(unstored)]);
+    this.cutMetrics = new Set([...unstored, ...cutByPages]);
+    return describeCut(surplus.size > 0 ? room : share, [...leftOut]);
   }
+
+  /** Returns the metrics that fit for one replica, but not for all replicas together. */
+  #chooseStored(surplus: ReadonlySet<string>, share: number, nowMs: number): ReadonlySet<string> {
+    const whole = this.series.filter(({ metric, isAbsent }) => !isAbsent && !surplus.has(familyOf(metric)));
+    const sampled = whole.flatMap(({ seenAtMs, replicas }) => (seenAtMs === nowMs ? replicas : []));
+    const beyondShare = surplusFamilies(sampled, share);
+    // The counters at rest come last, and no sum lacks them.
+    this.stored = whole
+      .flatMap(({ metric, replicas }) => (beyondShare.has(familyOf(metric)) ? [] : replicas))
+      .slice(0, share);
+    // If the recorder later began such a counter at zero, it would take all events until then for one step.
+    const unstored = new Set(this.series.flatMap(({ replicas }) => replicas)).difference(new Set(this.stored));
+    for (const one of unstored) one.read('recorder', nowMs);
+    return beyondShare;
+  }
+}
+
+/** Returns a reading without a value for each metric that is left out. A chart then says that it lacks this machine's part. */
+function marksOf({ cutMetrics, stored, source, state }: Application): SeriesReading[] {
+  if (cutMetrics.size === 0 || state === 'left') return [];
+  return [...cutMetrics.difference(new Set(stored.map(({ metric }) => metric.name)))]
+    .filter((name) => name.length <= limits.markedNameLength && !isMachineName(name))
+    .slice(0, limits.markedNames)
+    .map((name) => ({
+      metric: { name, attributes: { 'starling.cut': source }, unit: '1', type: 'gauge' },
+      value: undefined,
+      source,
+      isCut: true,
+    }));
 }
 
 function describeCut(keptSeries: number, cutMetrics: readonly string[]): Obstacle[] {
@@ -199,7 +231,10 @@ function describeCut(keptSeries: number, cutMetrics: readonly string[]): Obstacl
   if (name === undefined) return [];
   const others = cutMetrics.length > 1 ? ` and ${cutMetrics.length - 1} more` : '';
   return [
-    { reason: 'app-metrics-limit', text: `only ${keptSeries} of its series are kept, which cuts ${name}${others}` },
+    {
+      reason: 'app-metrics-limit',
+      text: `only ${keptSeries} of its series are kept, which leaves out ${name}${others}`,
+    },
   ];
 }
 

@@ -58,6 +58,7 @@ async function rounds(targets: readonly Target[], count = 1): Promise<void> {
 }
 
 const values = () => Object.fromEntries(applications.series().map(({ metric, value }) => [metricId(metric), value]));
+const storedCount = () => applications.series().filter(({ value }) => value !== undefined).length;
 const gaps = () =>
   [...applications.obstacles].map(([service, { text }]) => `${service}: ${text.replace(/^port \d+: /, '')}`);
 const lines = (count: number, line: (index: number) => string) =>
@@ -212,15 +213,15 @@ it('a large page and a metric with many labels take only their share', async () 
   await rounds([target('large', 'large'), target('many', 'many')]);
   expect(gaps()).toEqual([
     'large: only the first 4 MiB are read',
-    'many: only 500 of its series are kept, which cuts visits',
+    'many: only 500 of its series are kept, which leaves out visits',
   ]);
   expect(values()).toMatchObject({ 'queue_length{service="large"}': 1, 'queue_length{service="many"}': 2 });
-  expect(applications.series()).toHaveLength(501);
+  expect([storedCount(), applications.readings().length]).toEqual([2, 501]);
   const waiting = (id: string, service: string): Target => ({ id, name: id, service, isReady: false, page: null });
   const crowd = Array.from({ length: 200 }, (_, i) => waiting(`${i}`, i < 18 ? `app-${i}` : 'crowd'));
   await rounds([...crowd, target('many', 'many')]);
   expect(gaps()).toEqual([
-    'many: only 250 of its series are kept, which cuts visits',
+    'many: only 250 of its series are kept, which leaves out visits',
     'crowd: a node reads 128 containers or pods',
   ]);
 });
@@ -302,8 +303,21 @@ it('the replicas of an application store only its share of series, and the rules
   const names = Array.from({ length: 11 }, (_, i) => `r${i}`);
   pages = Object.fromEntries(names.map((name) => [name, lines(500, (i) => `visits{page="${i}"} 1`)]));
   await rounds(names.map((name) => target(name)));
-  expect([applications.series().length, applications.readings().length]).toEqual([5_000, 5_500]);
-  expect(gaps()).toEqual(['shop/web: only 5000 of its series are kept, which cuts visits']);
+  expect([storedCount(), applications.readings().length]).toEqual([0, 5_500]);
+  expect(gaps()).toEqual(['shop/web: only 5000 of its series are kept, which leaves out visits']);
+});
+
+it('a metric that is stored again has no spike of the events that it counted while it was left out', async () => {
+  const recorder = new SeriesRecorder();
+  const rates: number[] = [];
+  for (const [round, gauges] of [0, 150, 150, 150, 0, 0, 0].entries()) {
+    const visits = lines(300, (i) => `visits_total{page="${i}"} ${15 * round}`);
+    pages = { a: round === 0 ? 'queue_length 1\n' : visits + lines(gauges, (i) => `a{i="${i}"} 1\nb{i="${i}"} 1`) };
+    await rounds([target('a')]);
+    const measured = recorder.measure(applications.series(), time.monotonicMs, true);
+    rates.push(...measured.flatMap(({ metric, value }) => (metric.attributes['page'] === '0' ? value : [])));
+  }
+  expect(Math.max(...rates)).toBeCloseTo(1);
 });
 
 it('the replicas of a machine share one alert, which follows its replica to another number', async () => {

@@ -4,6 +4,7 @@ import { chooseExponent, metricId, type MetricDefinition } from '@starling/gossi
 import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import { RisingTotal } from './rising-total.ts';
 import { type Period, StatedTotal } from './stated-total.ts';
+import { familyOf, surplusFamilies } from './whole-metrics.ts';
 
 export interface Sample {
   readonly metric: MetricDefinition;
@@ -140,14 +141,14 @@ export class CombinedSeries {
 }
 
 /**
- * Adds one round of samples to the series of an application. Returns the series that fit into the room, and the names of the
- * metrics that have lost series. Known series keep their place, and a metric with ever new labels cannot displace a small metric.
+ * Adds one round of samples to the series of an application. Returns the series that fit into the room, and the metrics that do
+ * not fit whole. These metrics share the rest of the room, and their known series come first, so that an open alert continues.
  */
 export function combineSamples(
   known: readonly CombinedSeries[],
   round: Round,
   room: number,
-): { readonly series: CombinedSeries[]; readonly cutMetrics: string[] } {
+): { readonly series: CombinedSeries[]; readonly surplus: ReadonlySet<string> } {
   const byId = groupBy(round.samples, ({ metric }) => metricId(metric));
   const samplesOf = ({ metric }: Pick<Sample, 'metric'>): readonly ReplicaSample[] =>
     (byId.get(metricId(metric)) ?? []).filter((sample) => sample.metric.type === metric.type);
@@ -161,8 +162,13 @@ export function combineSamples(
   const absent = known.filter(
     (series) => !byId.has(metricId(series.metric)) && round.atMs - series.seenAtMs < heldMsOf(series),
   );
-  const offered = inTurns([...present, ...added], ({ metric }) => metric.name);
+  const all = [...present, ...added];
+  const surplus = surplusFamilies(all, room);
+  const { whole = [], cut = [] } = Object.groupBy(all, ({ metric }) =>
+    surplus.has(familyOf(metric)) ? 'cut' : 'whole',
+  );
+  const offered = [...whole, ...inTurns(cut, ({ metric }) => metric.name)];
   const series = [...offered, ...absent.sort((a, b) => b.seenAtMs - a.seenAtMs)].slice(0, room);
   for (const one of series) one.add(samplesOf(one), round);
-  return { series, cutMetrics: [...new Set(offered.slice(room).map(({ metric }) => metric.name))] };
+  return { series, surplus };
 }

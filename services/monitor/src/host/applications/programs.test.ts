@@ -68,3 +68,17 @@ it('a replica that takes over a number continues with its own rate', () => {
   publish('b', 65, { orders: 1_800 });
   expect([...rates, measure(67, 'b')].flat()).toEqual(['orders #1: 10/s for 20 s', 'orders #1: 30/s for 45 s']);
 });
+
+it('a service with too many series stores no part of its largest metric, and its charts are marked', () => {
+  const labelSets = (count: number) => Array.from({ length: count }, (_, i) => ({ route: `${i}` }));
+  const histogram = labelSets(200).map((labels) => ({ labels, bounds: ['+Inf'], values: [1], sum: 1, count: 1 }));
+  const metrics = [
+    { name: 'wait', unit: 's', type: 'histogram', series: histogram },
+    { name: 'queue_length', unit: '1', type: 'gauge', series: labelSets(300).map((labels) => ({ labels, value: 1 })) },
+  ];
+  publish('a', 0, {});
+  snapshots.set('a', { ...snapshots.get('a'), metrics: () => metrics });
+  expect(measure(7, 'a')).toEqual(Array.from({ length: 300 }, () => 'queue_length #1: 1/s for 1 s'));
+  expect(recorder.gaps.cutMetrics).toEqual(new Set(['wait_sum', 'wait_count']));
+  expect(programs.obstacles.get('shop')?.text).toBe('only 500 of its series are kept, which leaves out wait');
+});

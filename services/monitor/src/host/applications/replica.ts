@@ -143,7 +143,7 @@ function describeFailure({ port, path }: Page, failure: string): Obstacle {
 }
 
 function describeLimit(text: string | undefined): Obstacle | null {
-  return text === undefined ? null : { reason: 'app-metrics-limit', text };
+  return text === undefined ? null : { reason: 'app-metrics-limit', text: withoutAddresses(text) };
 }
 
 function describeFlaw(error: string | undefined, unmatched: ReadonlySet<string>): Obstacle | null {

@@ -9,6 +9,11 @@ import { defineMetric, type PrometheusSeries } from '@starling/telemetry/machine
 const maxIdBytes = 400;
 const maxLabels = 16;
 
+/** The default rules about jobs read metrics that begin with `starling_`, so these names belong to the machine too. */
+export function isMachineName(name: string): boolean {
+  return reservedName.test(name) || name.startsWith('starling_');
+}
+
 export class SeriesNames {
   readonly #service: string;
   readonly #secret: Uint8Array;
@@ -21,9 +26,7 @@ export class SeriesNames {
   /** Returns the series under which a sample is stored, or the reason why the sample is left out. */
   define(series: PrometheusSeries): MetricDefinition | string {
     const { name, labels } = series;
-    // The default rules about jobs read metrics that begin with `starling_`.
-    if (reservedName.test(name) || name.startsWith('starling_'))
-      return 'the name is reserved for metrics of the machine';
+    if (isMachineName(name)) return 'the name is reserved for metrics of the machine';
     const names = [name, ...Object.keys(labels)].join(' ');
     if (withoutAddresses(names) !== names) return 'a name contains an IP address';
     if (metricError(defineMetric({ ...series, labels: {} }, 0)) !== null) return 'the name is invalid or too long';
