@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import {
   bundleOf,
   CoreRig,
@@ -114,7 +114,8 @@ it('a relay can neither replay nor forge the events of an earlier incarnation', 
   const { rig, relay, seen } = setUp();
   const hourMs = 3_600_000;
   const prefix = program.publicKey.subarray(0, 8);
-  rig.push(relay, [bundleOf(program, { incarnation: 2, sequence: 1, atMs: hourMs, records: introduction })]);
+  const records = introduction.with(1, descriptorRecord('program', { [modeLabel]: 'library' }));
+  rig.push(relay, [bundleOf(program, { incarnation: 2, sequence: 1, atMs: hourMs, records })]);
   rig.receive(relay, { type: 'runs', runs: [{ prefix, incarnation: 1, sequence: 3, ageMs: 0 }] });
   rig.push(relay, [bundleOf(program, { incarnation: 1, sequence: 2, records: [batchRecord(1)] })], 'graft');
   const recent = bundleOf(program, { incarnation: 1, sequence: 3, atMs: hourMs, records: [batchRecord(2)] });
@@ -139,4 +140,47 @@ it('a member that was stalled for longer than its peers remember a sender report
   const { rig } = setUp();
   for (const milliseconds of [60_000, limits.retentionMs]) rig.feed({ type: 'stalled', milliseconds });
   expect(rig.all('events-missed').map(({ origin }) => origin)).toEqual([rig.key.id]);
+});
+
+it('a false announcement cannot make a node a sender, whose death would be a gap', () => {
+  const { rig, relay, push, seen } = setUp();
+  push(1, introduction, { incarnation: 2 });
+  const prefix = program.publicKey.subarray(0, 8);
+  rig.receive(relay, { type: 'runs', runs: [{ prefix, incarnation: 1, sequence: 1, ageMs: 0 }] });
+  push(2, [sampleRecord()], { incarnation: 2 });
+  rig.advance(60_000);
+  expect(rig.all('member-changed').at(-1)?.state).toBe('failed');
+  expect(seen()).toEqual([]);
+});
+
+it('an announced run that finds no room is a gap', () => {
+  const { rig, relay } = setUp();
+  const announce = (first: number, length: number): unknown => {
+    const prefix = new Uint8Array(8);
+    const runs = Array.from({ length }, (_, index) => ({ prefix, incarnation: first + index, sequence: 2, ageMs: 0 }));
+    return rig.receive(relay, { type: 'runs', runs });
+  };
+  for (let first = 1; first <= limits.maxMissing; first += limits.maxRequestedOrigins)
+    announce(first, limits.maxRequestedOrigins);
+  expect(rig.all('events-missed')).toEqual([]);
+  announce(limits.maxMissing + 1, 2);
+  expect(rig.all('events-missed').map(({ origin }) => origin)).toEqual([rig.key.id]);
+});
+
+it('a program that runs keeps its place while many jobs come and go, and none of its batches is repeated', () => {
+  // The log takes its capacity when it is created.
+  const capacity = vi.spyOn(limits, 'maxOrigins', 'get').mockReturnValue(3 as never);
+  const { rig, relay, push, pushBatch } = setUp();
+  capacity.mockRestore();
+  push(1, introduction);
+  for (let number = 1; number <= 4; number++) {
+    pushBatch(number);
+    const job = toyKey(2, number);
+    const records = [credentialRecord(job), descriptorRecord(`job-${number}`), sampleRecord()];
+    rig.push(relay, [bundleOf(job, { sequence: 1, records })]);
+    rig.push(relay, [bundleOf(job, { sequence: 2, records: [batchRecord(1)] })]);
+  }
+  for (const number of [1, 2, 3, 4, 5]) pushBatch(number);
+  const batches = rig.all('events-received').filter(({ origin }) => origin === program.id);
+  expect(batches.map(({ batch }) => decodeBatchHeader(batch)?.number)).toEqual([1, 2, 3, 4, 5]);
 });

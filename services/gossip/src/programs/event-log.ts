@@ -124,6 +124,9 @@ export class EventLog {
 
   /** A peer has announced an earlier incarnation of the origin, which may have passed unnoticed (PROTOCOL 7.19). */
   expectEarlierRun(origin: Origin, incarnation: number, lastAtMs: number): void {
+    // An announcement is not signed, so it must not make a node a sender, whose death would then be a gap.
+    const isNode = !origin.isProgram && origin.currentBundle(kinds.descriptor) !== undefined;
+    if (isNode && !this.#senders.has(origin.id)) return;
     const sender = this.#senderFor(origin);
     const run = sender.find(incarnation) === undefined ? sender.open(incarnation) : undefined;
     if (run === undefined || this.precedesStart(lastAtMs)) return;
@@ -179,7 +182,8 @@ export class EventLog {
 
   #senderFor(origin: Origin): EventSender {
     const sender = this.#senders.get(origin.id) ?? new EventSender(origin, this.#context);
-    if (!this.#senders.has(origin.id)) this.#senders.set(origin.id, sender);
+    // A full map evicts the sender that was set longest ago, and an evicted sender that still runs would repeat its batches.
+    this.#senders.set(origin.id, sender);
     // A forgotten origin has returned.
     if (sender.origin !== origin) this.#forgottenUntilMs.delete(sender);
     sender.origin = origin;

@@ -99,8 +99,7 @@ export class RunAnnouncements {
         requests: 0,
       };
       if (!this.#lacks(missing)) continue;
-      if (known === undefined && this.#missing.size >= limits.maxMissing)
-        return this.#context.reportLimitReached('maxMissing');
+      if (known === undefined && this.#missing.size >= limits.maxMissing) return this.#reportOverflow();
       this.#missing.set(key, missing);
       this.#expectIfEarlier(missing);
       timers.setNoLaterThan('fetch-runs', nowMs + limits.eventReorderMs);
@@ -123,6 +122,12 @@ export class RunAnnouncements {
       else if (peer.phase === 'connected') this.#request(peer, missing);
     }
     if (this.#missing.size > 0) timers.setNoLaterThan('fetch-runs', nowMs + 2 * slowdown.factor * limits.graftDelayMs);
+  }
+
+  /** Nobody announces a run again, so a run that finds no room is lost. Its sender may be unknown here. */
+  #reportOverflow(): void {
+    this.#context.reportLimitReached('maxMissing');
+    this.#context.emit({ type: 'events-missed', origin: this.#context.config.self });
   }
 
   #request(peer: PeerConnection, missing: MissingRun): void {
