@@ -2,7 +2,7 @@
  * Tells the program of its events and values that have reached no other member: through `onError` while the program runs, and
  * through the rejection of `stop`. The engine collects the receipts (PROTOCOL 7.21).
  */
-import { type Engine, type Input, limits } from '@starling/gossip';
+import { BoundedMap, type Engine, type Input, limits, topicLimits } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
 import type { ErrorListener } from './error-listener.ts';
 import type { Joining } from './joining.ts';
@@ -11,7 +11,7 @@ import { waitUntil } from './wait-until.ts';
 export interface DeliveryWatchOptions {
   readonly engine: Pick<Engine, 'unconfirmed'>;
   readonly feed: (input: Input) => void;
-  readonly joining: Pick<Joining, 'hasPeers' | 'isAlone' | 'isAloneOnPurpose'>;
+  readonly joining: Pick<Joining, 'hasPeers' | 'hasOutlivedAll' | 'isAloneOnPurpose'>;
   /** Whether values still wait for their turn. */
   readonly hasUnsentValues: () => boolean;
   readonly scheduler: Pick<Scheduler, 'after'>;
@@ -23,8 +23,8 @@ export const handoverMs = 5_000;
 
 export class DeliveryWatch {
   readonly #options: DeliveryWatchOptions;
-  /** The topics that the program has published since all its values were last confirmed. */
-  readonly #topics = new Set<string>();
+  /** The newest topics that the program has published since all its values were last confirmed. */
+  readonly #topics = new BoundedMap<string, true>(topicLimits.topics);
   /** The engine's total of expired events at the last review. */
   #expiredEvents = 0;
   /** The events that have expired since this member last reached the network. */
@@ -36,7 +36,7 @@ export class DeliveryWatch {
   }
 
   onPublished(topic: string): void {
-    this.#topics.add(topic);
+    this.#topics.set(topic, true);
   }
 
   /** Call this method after each turn. */
@@ -63,7 +63,7 @@ export class DeliveryWatch {
     const { events, hasValues } = this.#isSettled() ? { events: 0, hasValues: false } : unconfirmed;
     // A peer may have got the last bundles, and have died before its receipt.
     const outcome = `The network has stopped, and ${unconfirmed.wasAlone ? 'has' : 'may have'} lost`;
-    const lost = describeLoss(events + this.#lostEvents, hasValues ? [...this.#topics] : []);
+    const lost = describeLoss(events + this.#lostEvents, hasValues ? [...this.#topics.keys()] : []);
     const cause = `No other member has confirmed them within ${handoverMs / 1_000} s.`;
     if (lost !== null) return new Error(`${outcome} ${lost}. ${cause}`);
     if (hasValues) onError(new Error(`${outcome} the last values of its metrics. ${cause}`));
@@ -74,7 +74,7 @@ export class DeliveryWatch {
   #isSettled(): boolean {
     const { engine, joining } = this.#options;
     const { events, hasValues, wasAlone } = engine.unconfirmed();
-    return (events === 0 && !hasValues) || joining.isAloneOnPurpose || (joining.isAlone && !wasAlone);
+    return (events === 0 && !hasValues) || joining.isAloneOnPurpose || (joining.hasOutlivedAll && !wasAlone);
   }
 
   #planReview(): void {

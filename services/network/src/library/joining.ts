@@ -15,6 +15,7 @@ export class Joining {
   readonly #mayBeAlone: boolean;
   #isWaitOver = false;
   #peers = 0;
+  #hasListedOthers = false;
 
   /** @param mayBeAlone true if this member may be the only one although it is no seed */
   constructor(member: LocalMember, scheduler: Pick<Scheduler, 'after'>, mayBeAlone: boolean) {
@@ -39,20 +40,26 @@ export class Joining {
   }
 
   /** Whether this member has no peer, and knows of no other member that may still run. */
-  get isAlone(): boolean {
+  get #isAlone(): boolean {
     const isPresent = ({ state }: KnownState): boolean => state === 'alive' || state === 'suspect';
     return !this.hasPeers && this.#member.members.states().filter(isPresent).length <= 1;
   }
 
+  /** Whether this member has listed other members, and all of them are gone. A peer may go before it is listed. */
+  get hasOutlivedAll(): boolean {
+    return this.#hasListedOthers && this.#isAlone;
+  }
+
   /** Whether this member is the whole network, as a first seed is. */
   get isAloneOnPurpose(): boolean {
-    return this.isAlone && (this.#mayBeAlone || !this.#member.hasSeeds() || this.#isLoneSeed());
+    return this.#isAlone && (this.#mayBeAlone || !this.#member.hasSeeds() || this.#isLoneSeed());
   }
 
   /** Call this method for every event of the engine. */
   onEvent({ type }: EngineEvent): void {
     if (type === 'peer-up') this.#peers += 1;
     if (type === 'peer-down') this.#peers -= 1;
+    if (type === 'member-changed') this.#hasListedOthers ||= this.#member.members.states().length > 1;
     this.#review();
   }
 
