@@ -199,12 +199,13 @@ export class ReleaseApi {
     const { metadata, spec } = manifest;
     const signingRequest = new Pkcs10CertificateRequest(Buffer.from(spec.request, 'base64').toString());
     if (!(await signingRequest.verify())) return failure(400, 'the signature of the signing request is wrong');
-    if (!/^shop\.orders-1-[a-z0-9]{1,16}$/.test(metadata.name))
-      return failure(403, "the name must be the pod's own name");
+    const denial = (reason: string): Answer =>
+      failure(403, `certificaterequests.cert-manager.io "${metadata.name}" is forbidden: ${reason}`);
+    if (!/^shop\.orders-1-[a-z0-9]{1,16}$/.test(metadata.name)) return denial("the name must be the pod's own name");
     if (spec.issuerRef.name !== `starling-ca-${this.admittedSigner}`)
-      return failure(403, `the issuer must be Issuer starling-ca-${this.admittedSigner}`);
+      return denial(`the issuer must be Issuer starling-ca-${this.admittedSigner}`);
     if (urisOf(signingRequest).join() !== 'spiffe://starling/program/shop.orders-1')
-      return failure(403, 'the signing request must name only the pod that makes it');
+      return denial('the signing request must name only the pod that makes it');
     if (this.certificateRequests.has(metadata.name)) return failure(409, 'already exists');
     this.certificateRequests.set(metadata.name, manifest);
     return [201, manifest];

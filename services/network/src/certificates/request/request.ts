@@ -2,7 +2,7 @@
  * Requests a leaf for this pod from cert-manager (https://cert-manager.io/docs/usage/certificaterequest/). The key is made
  * here and never leaves this machine.
  */
-import { randomBytes, type X509Certificate } from 'node:crypto';
+import { randomInt, type X509Certificate } from 'node:crypto';
 import { decodeCertificate, formatSpiffeId, limits, type Result } from '@starling/gossip/format';
 import {
   CertificateError,
@@ -51,7 +51,8 @@ export async function requestCertificate(options: RequestOptions): Promise<Issue
     pod,
     podUid,
     namespace: issuerNamespace ?? namespace,
-    name: `${isProgram ? `${namespace}.${pod}` : pod}-${randomBytes(5).toString('hex')}`,
+    // Errors quote this name. They are compared without their digits, so a repeated error is reported once.
+    name: `${isProgram ? `${namespace}.${pod}` : pod}-${randomInt(1e9, 1e10)}`,
     issuer,
     durationS: Math.floor(durationMs / 1_000),
     signingRequestPem,
