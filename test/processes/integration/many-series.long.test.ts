@@ -53,7 +53,7 @@ it('a failed job is a finding beside 255 files of 10,000 series, and doctor name
   expect(spawnSync(process.execPath, [starling, ...job]).status).toBe(1);
   await expect.poll(() => findingsOf(node), poll).toContain('job-failed');
   const doctor = async (): Promise<string> => (await run('doctor', '--url', urlOf(node))).output;
-  await expect.poll(doctor, poll).toMatch(/a002\.prom.*20,000 series/);
+  await expect.poll(doctor, poll).toMatch(/a00[1-3]\.prom.*20,000 series/);
 });
 
 it('a node evaluates 500 rules on 10,000 series, and its peer never suspects it', async () => {

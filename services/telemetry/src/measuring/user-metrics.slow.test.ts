@@ -266,6 +266,13 @@ describe('the budget of series', () => {
     expect(telemetry.reasons()).toEqual([undefined, expect.stringMatching(/^the metric t is left out/)]);
   });
 
+  it('counts as spent when two files have lost metrics', async () => {
+    for (const name of ['a', 'b', 'c']) machine.write(`${name}.prom`, queues(name, 20_001));
+    const files = open();
+    expect(await files.values()).toEqual({});
+    expect(files.reasons().at(-1)).toMatch(/^c.prom is not read: /);
+  });
+
   it('goes to jobs first, and no file is opened once it is spent', async () => {
     machine.write('a.prom', queues('a', 19_998));
     machine.write('b.prom', `${queues('b', 2)}last 1\n`);

@@ -51,8 +51,8 @@ const lookbackMs = 5 * 60_000;
 const jobFilePrefix = 'starling-job-';
 /** A file that hangs holds one of the four threads of Node.js. */
 const maxWaitingFiles = 2;
-/** Each file that loses metrics is a failure of its own, so the budget counts as spent after so many of these files. */
-const maxCutFiles = 4;
+/** Each file that loses metrics is parsed in vain, and is a failure of its own. So many of these files spend the budget. */
+const maxCutFiles = 2;
 
 interface Source {
   readonly kind: 'directory' | 'file' | 'exporter';
