@@ -54,6 +54,8 @@ export interface RecordedValue extends MeasuredValue {
   /** True for a series that only the rules of this node may see. */
   readonly isPrivate: boolean;
   readonly isOlderThanNode?: boolean;
+  /** True if a counter has no new rate only because its program has not stated a newer total yet. */
+  readonly awaitsTotal?: boolean;
   /** A stored series of the same source with these attributes continues as this series. */
   readonly formerAttributes?: SeriesMetric['attributes'] | undefined;
 }

@@ -1,5 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
+import { startMs, VirtualStore } from '../../../../telemetry/src/past/series.fixture.ts';
 import { SeriesRecorder } from '../../../../telemetry/src/past/store/series-recorder.ts';
 import type { ProgramSources } from '../../core/rules/programs/program-reader.ts';
 import { Programs } from './programs.ts';
@@ -82,3 +83,48 @@ it('a service with too many series stores no part of its largest metric, and its
   expect(recorder.gaps.cutMetrics).toEqual(new Set(['wait_sum', 'wait_count']));
   expect(programs.obstacles.get('shop')?.text).toBe('only 500 of its series are kept, which leaves out wait');
 });
+
+it('the newest step is empty once a program has stated no total for minutes', async () => {
+  const machine = await new VirtualStore().start();
+  const adopted = [{ id: 'a', name: 'a', incarnation: 1, state: 'alive', labels: {} }] as unknown as NodeStatus[];
+  await machine.run(5.5, () => {
+    const second = machine.monotonicMs / 1_000;
+    if (second <= 90) publish('a', second, { ticks: 100 * second });
+    return programs.series(adopted, machine.monotonicMs);
+  });
+  expect(Object.values(await machine.values(1, 6))).toEqual([[100, 100, null, null, null, null]]);
+});
+
+it.each([15, 40, 60, 120])(
+  'the newest step of two steady replicas is whole, empty or marked, with a snapshot every %i s',
+  async (pace) => {
+    const machine = await new VirtualStore().start();
+    const adopted = ['a', 'b'].map((id) => ({
+      id,
+      name: id,
+      incarnation: 1,
+      state: 'alive',
+      labels: { service: 'shop' },
+    }));
+    const wrong: string[] = [];
+    for (let second = 5; second <= 600; second += 5) {
+      if (second % pace === 5) publish('a', second, { ticks: 100 * second });
+      if ((second + 30) % pace === 0) publish('b', second, { ticks: 100 * second });
+      if (second % 15 !== 10) machine.wait(5);
+      else await machine.run(1 / 12, () => programs.series(adopted as unknown as NodeStatus[], 1_000 * second), 5_000);
+      if (second < 300) continue;
+      const range = { fromMs: startMs + 60_000 * Math.floor(second / 60), stepMs: 60_000, steps: 1 };
+      const marks = new Uint8Array(1);
+      let sum = 0;
+      await machine.store.read(
+        [...machine.store.series],
+        range,
+        'mean',
+        (_, { values }) => (sum += values[0] || 0),
+        marks,
+      );
+      if (sum > 0 && Math.abs(sum - 200) > 1 && marks[0] === 0) wrong.push(`${sum} at ${second} s`);
+    }
+    expect([machine.store.series.size, wrong]).toEqual([2, []]);
+  },
+);

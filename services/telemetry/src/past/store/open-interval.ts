@@ -73,8 +73,14 @@ export class OpenInterval implements RowHeader {
    * @param window the time that the row stands for, on the clock of its parts
    * @param isFirst true if the file has no earlier measurement
    * @param mayExist decides which series exist in an interval without a part, such as the last seconds before a restart
+   * @param standIns the values, by slot, of series that exist and have no value yet
    */
-  toRow(window: Window, isFirst: boolean, mayExist: (slot: number) => boolean): Row {
+  toRow(
+    window: Window,
+    isFirst: boolean,
+    mayExist: (slot: number) => boolean,
+    standIns?: ReadonlyMap<number, number>,
+  ): Row {
     const header = { sequence: this.sequence, interval: this.interval, seconds: Math.ceil(this.seconds) };
     const partial = new Map<number, Coverage>();
     const bytes = encodeRow(header, (slot) => {
@@ -83,7 +89,8 @@ export class OpenInterval implements RowHeader {
       if (!isPresent && !this.has(slot)) return null;
       const coverage = this.#coverageOf(slot, window, isFirst);
       if (coverage.length > 0 && !isWhole(coverage)) partial.set(slot, coverage);
-      if (!this.has(slot)) return unknownCell;
+      const standIn = standIns?.get(slot);
+      if (!this.has(slot)) return standIn === undefined ? unknownCell : [encodeValue(standIn), encodeValue(standIn)];
       const mean = (this.#sums[slot] as number) / (this.#weights[slot] as number);
       return [encodeValue(mean), encodeValue(this.#maxima[slot] as number)];
     });

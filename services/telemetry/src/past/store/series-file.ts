@@ -43,6 +43,8 @@ export class SeriesFile {
   readonly slots = new Array<SlotSeries | undefined>(slotsPerFile).fill(undefined);
   /** What `load` has found. A file that this run has created is `intact`. */
   content: 'intact' | 'damaged' | 'empty' = 'intact';
+  /** By slot: the value that a read shows while the open minute has none. It is never saved. */
+  readonly standIns = new Map<number, number>();
   readonly #file: BlockFile;
   readonly #tiers: readonly [Tier, Tier, Tier];
   readonly #unsavedEntries = new Map<number, Uint8Array>();
@@ -176,6 +178,7 @@ export class SeriesFile {
 
   closeMinute(): void {
     if (this.#tiers[0].open.seconds === 0) return;
+    this.standIns.clear();
     this.#close(0);
     this.#sequence += 1;
     this.#leadMs = 0;
@@ -187,7 +190,7 @@ export class SeriesFile {
     const mayExist = (slot: number): boolean => this.slots[slot] !== undefined && this.mayExist(this.slots[slot]);
     // The complete measurements of a minute stand for that whole minute.
     return level === 0
-      ? open.toRow({ from: 0, to: open.partsEndMs }, false, mayExist)
+      ? open.toRow({ from: 0, to: open.partsEndMs }, false, mayExist, this.standIns)
       : open.toRow(window, ring.sequence === 0, mayExist);
   }
 

@@ -59,6 +59,8 @@ export class SeriesRecorder {
       // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
       if (reading.rank === 'application') continue;
       const series = this.#track(reading, monotonicMs);
+      series.awaitsTotal =
+        series.increase !== null && reading.value !== undefined && reading.readAtMs === series.readAtMs;
       const hasValue = update(series, reading, reading.readAtMs ?? monotonicMs);
       (hasValue ? values : unknown).push(series);
       if (reading.isCut === true) cutMetrics.add(reading.metric.name);
@@ -141,6 +143,7 @@ function trackedOf(id: string, input: RecorderInput): Tracked {
     source: source ?? (isOfUser ? (sources?.[0] ?? rank) : machineSource),
     isPrivate: false,
     isOlderThanNode,
+    awaitsTotal: false,
     formerAttributes,
     value: Number.NaN,
     seconds: 1,

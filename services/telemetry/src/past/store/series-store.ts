@@ -35,8 +35,8 @@ export interface StoredSeries {
   readonly id: string;
   readonly entry: SlotSeries;
   readonly file: SeriesFile;
-  /** The latest value since the node's start, and until when that value stands in for a missing measurement. */
-  latest: { value: number; heldUntilMs: number } | null;
+  /** The latest value since the node's start, its time, and until when that value stands in for a missing measurement. */
+  latest: { value: number; atMs: number; heldUntilMs: number } | null;
 }
 
 /** Why some series have no past, or null. */
@@ -167,6 +167,7 @@ export class SeriesStore {
     for (const metric of cutMetrics) this.losses.noteCut(metric, this.#wallMs);
     for (const source of interruptedSources) this.losses.noteInterruption(source, this.#minute * minuteMs);
     const stored = unknown.flatMap(({ id, unit }) => this.#byKey.get(keyOf(id, unit)) ?? []);
+    this.#noteStandIns(unknown, nowMs);
     this.#startedAtMs ??= nowMs;
     const isStarting = nowMs - this.#startedAtMs < startupMs;
     // The series that existed until a restart of the node have not ended, although their sources are not read yet.
@@ -174,6 +175,16 @@ export class SeriesStore {
       ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.mayExist(entry))
       : [];
     for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
+  }
+
+  /** The replicas of a program state their totals at different times, so a sum in the open minute would lack some. */
+  #noteStandIns(unknown: readonly RecordedValue[], nowMs: number): void {
+    for (const file of this.#files.values()) file.standIns.clear();
+    for (const { id, unit, awaitsTotal } of unknown) {
+      const series = awaitsTotal === true ? this.#byKey.get(keyOf(id, unit)) : undefined;
+      if (series?.latest && nowMs - series.latest.atMs < 1_000 * rareSeconds.max)
+        series.file.standIns.set(series.entry.slot, series.latest.value);
+    }
   }
 
   /**
@@ -401,7 +412,8 @@ function addValue(series: StoredSeries, recorded: RecordedValue, surveyedSeconds
   // The rate of a counter also covers the time in which its source has left it out.
   const coversGap = metric.type === 'counter' && surveyedSeconds > 0;
   file.addPresence(entry, coversGap ? Math.max(surveyedSeconds, seconds) : surveyedSeconds);
-  series.latest ??= { value, heldUntilMs: 0 };
+  series.latest ??= { value, atMs: nowMs, heldUntilMs: 0 };
+  series.latest.atMs = nowMs;
   series.latest.value = value;
   series.latest.heldUntilMs = seconds > rareSeconds.min && seconds < rareSeconds.max ? nowMs + 1_200 * seconds : 0;
 }
