@@ -202,7 +202,9 @@ const longHistory: Sample = {
   },
   read: async (file) => {
     const saved = await file.read(parseLongHistory);
-    return [saved?.month, saved?.year].map((recap) => recap?.series.map(({ metric, means }) => [metric, means[0]]));
+    return (['month', 'year'] as const).map((span) =>
+      [...(saved?.series ?? [])].map(([metric, { [span]: ring }]) => [metric, ring.stepAt(ring.newestStartMs)?.mean]),
+    );
   },
   expected: Array(2).fill([['system.cpu.utilization', expect.closeTo(0.5, 1)]]),
 };

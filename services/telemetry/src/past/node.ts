@@ -77,14 +77,15 @@ export const seriesFeature: Provider<
     const store = new SeriesStore(context.blockStorage, seriesLimit, losses);
     savedLosses.track(() => store.losses.saved);
     guard(() => reportDamage(context, store));
-    const longHistory = await openLongHistory(context, store);
+    const hidesNames = consumers === 'false';
+    const longHistory = await openLongHistory(context, store, hidesNames);
     context.handOver(removedMachinesFile, {
       current: () => removed.list,
       adopt: (copies) => {
         for (const copy of copies) removed.add(copy.filter(({ untilMs }) => untilMs <= clock.now().wallMs));
       },
     });
-    const ownAnswers = new OwnAnswers({ ...context, self, store, hidesNames: consumers === 'false' });
+    const ownAnswers = new OwnAnswers({ ...context, self, store, hidesNames });
     const asker = new Asker({ ...context, self, ownAnswers });
     return {
       handlers: seriesHandlers({ ...context, self, asker, removedMachines: () => removed.list }),
@@ -119,7 +120,7 @@ export const seriesFeature: Provider<
 
 type PastContext = FeatureContext & PastNeeds;
 
-async function openLongHistory(context: PastContext, store: SeriesStore): Promise<LongHistory> {
+async function openLongHistory(context: PastContext, store: SeriesStore, hidesNames: boolean): Promise<LongHistory> {
   const { self, network } = context;
   let predecessor: NodeId | undefined;
   return LongHistory.open({
@@ -128,6 +129,8 @@ async function openLongHistory(context: PastContext, store: SeriesStore): Promis
     publish: context.publish,
     guard: context.guard,
     phase: Number.parseInt(self.id.slice(6, 10), 16) / 0x1_0000,
+    openedAtMs: context.clock.now().wallMs,
+    hidesNames,
     nodeCount: () => network.nodeCount(),
     customMetrics: () => context.customMetrics?.() ?? [],
     recapOfPredecessor: (span) => {

@@ -26,6 +26,7 @@ export class VirtualMachine {
   wallMs: number;
   monotonicMs = 0;
   nodeCount = 10;
+  hidesNames = false;
   custom: readonly string[] = [];
   predecessor: Partial<Record<LongSpan, LongRecap>> = {};
   readonly file = new MemoryFile();
@@ -56,6 +57,8 @@ export class VirtualMachine {
       store: this.store,
       file: this.file,
       phase: 0.3,
+      openedAtMs: this.wallMs,
+      hidesNames: this.hidesNames,
       nodeCount: () => this.nodeCount,
       customMetrics: () => this.custom,
       recapOfPredecessor: (span) => this.predecessor[span],

@@ -58,6 +58,21 @@ describe('the file', () => {
     expect(meansOf(history.recap('month'))).toEqual([0.25, 0.25, 0.25]);
   });
 
+  it.each([-400, 400])(
+    'keeps the values that the store lacks across a stop with a clock off by %i days',
+    async (days) => {
+      machine.predecessor = { month: monthOfPredecessor };
+      await machine.run(2 * hourMs, hourMs, () => cpu(0.5));
+      machine.predecessor = {};
+      machine.wallMs += days * dayMs;
+      await machine.run(4 * hourMs, hourMs, () => cpu(1));
+      machine.wallMs -= days * dayMs + 4 * hourMs;
+      history = await machine.start();
+      await machine.run(1_000, 1_000, () => cpu(0.5));
+      expect(meansOf(history.recap('month'))).toEqual([0.25, 0.5]);
+    },
+  );
+
   it('keeps inherited values across a run with an unset clock', async () => {
     machine.predecessor = { month: monthOfPredecessor };
     await machine.run(hourMs, hourMs, () => []);
@@ -99,9 +114,28 @@ describe('the excerpt', () => {
     machine.disk.diskBytes = 1e6;
     for (const value of [0.25, 0.5]) {
       history = await machine.start();
-      await machine.run(4 * hourMs, hourMs / 2, () => cpu(value));
+      await machine.run(4 * hourMs, hourMs / 4, () => cpu(value));
     }
     expect([machine.disk.files.size, meansOf(history.recap('month'))]).toEqual([0, [0.25, 0.25, 0.5, 0.5]]);
+  });
+
+  it('keeps the open steps across a restart although the disk has no room for a file of series', async () => {
+    machine = new VirtualMachine(startMs);
+    machine.disk.diskBytes = 1e6;
+    await machine.start();
+    await machine.run(17.5 * hourMs, hourMs / 4, () => cpu(0.2));
+    history = await machine.start();
+    await machine.run(6.5 * hourMs, hourMs / 4, () => cpu(0.6));
+    expect(meansOf(history.recap('month'))).toEqual([...Array(9).fill(0.2), 0.6, 0.6, 0.6]);
+    expect(meansOf(history.recap('year'))).toEqual([0.3]);
+  });
+
+  it('takes the days after the last published year of a predecessor from its month', async () => {
+    const means = [...Array(6).fill(0.2), ...Array(6).fill(0.4)];
+    const series = [{ metric: 'system.cpu.utilization', means, maxima: means }];
+    machine.predecessor = { month: { ...monthOfPredecessor, series } };
+    await machine.run(1_000, 1_000, () => cpu(1));
+    expect(meansOf(history.recap('year'))).toEqual([0.3]);
   });
 
   it('gets room in a full store, and keeps that room against a new source', async () => {
@@ -134,6 +168,31 @@ describe('the choice of series', () => {
     expect(metricsOf()).toEqual(paths.slice(0, 8));
     await machine.run(dayMs + 3 * hourMs, 60_000, () => paths.slice(1).map(disk));
     expect(metricsOf()).toEqual(paths.slice(1));
+    // When all have ended, the series that lost its place does not take that place back.
+    await machine.run(dayMs + 3 * hourMs, 60_000, () => []);
+    expect(metricsOf()).toEqual(paths.slice(1));
+  });
+
+  it.each([true, false])(
+    'keeps the past of a metric that leaves the policy, and adds nothing (restart: %s)',
+    async (restarts) => {
+      const queue = (): Reading[] => [{ metric: gaugeNamed('queue'), value: 1 }];
+      machine.custom = ['queue'];
+      await machine.run(2 * hourMs, hourMs, queue);
+      machine.custom = [];
+      if (restarts) history = await machine.start();
+      await machine.run(4 * hourMs, hourMs, queue);
+      expect(meansOf(history.recap('month'))).toEqual([1, undefined, undefined]);
+    },
+  );
+
+  it('signs no stored name that the node now hides', async () => {
+    const usage = (service: string): Reading => ({ metric: gaugeNamed('usage', { service }), value: 1 });
+    await machine.run(2 * hourMs, hourMs, () => ['secret', 'open'].map(usage));
+    Object.assign(machine, { hidesNames: true, custom: ['usage'] });
+    history = await machine.start();
+    await machine.run(4 * hourMs, hourMs, () => [usage('open')]);
+    expect(metricsOf()).toEqual(['open']);
   });
 
   it('has checks and the custom metrics that the policy names', async () => {

@@ -16,15 +16,28 @@ import type { FeatureContext } from '../../../feature/feature.ts';
 import { longKinds, type LongRecap, type LongSpan, longSpans } from '../../format/long-recap.ts';
 import type { RecordedValue } from '../../series.ts';
 import { SeriesStore, type StoredSeries } from '../../store/series-store.ts';
-import { joinReaders, recapOfSteps, sourceOfRecap, sourceOfStore } from './excerpt.ts';
+import {
+  dayOfMonth,
+  joinReaders,
+  recapOfSteps,
+  sourceOfRecap,
+  sourceOfStore,
+  startsOf,
+  type StepReader,
+} from './excerpt.ts';
 import { formatLongHistory, parseLongHistory, type SavedHistory } from './long-file.ts';
 import { isWanted, signedIdOf, withinQuotas } from './series-groups.ts';
+import { emptyRings, type SeriesRings } from './step-ring.ts';
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'guard'> {
   readonly store: SeriesStore;
   readonly file: StoredFile;
   /** This node's offset in the publishing period, from 0 to 1, so that the nodes do not all publish at once. */
   readonly phase: number;
+  /** The Unix time of the node's start. */
+  readonly openedAtMs: number;
+  /** If true, no stored series is signed before it is measured again, because its name may now be private. */
+  readonly hidesNames: boolean;
   readonly nodeCount: () => number;
   /** Returns the users' metrics that are signed beside the main metrics. */
   readonly customMetrics: () => readonly string[];
@@ -42,15 +55,14 @@ const settleMs = 60_000;
 const keepPlaceMinutes = dayMs / minuteMs;
 const spans = ['month', 'year'] as const;
 
-function emptyRecap(span: LongSpan): LongRecap {
-  return { endMs: 0, stepMs: longSpans[span].stepMs, series: [] };
-}
-
 export class LongHistory {
   readonly #options: LongHistoryOptions;
-  /** The saved records, and the records of a predecessor. They stay as they are, so that a wrong clock cannot erase them. */
-  readonly #earlier: Readonly<Record<LongSpan, [LongRecap, ...LongRecap[]]>>;
-  readonly #excerpt: Record<LongSpan, LongRecap>;
+  /** The steps of the signed series, in the order of the records. */
+  #series: Map<string, SeriesRings>;
+  /** The records as of the last read of the store, and the Unix time of that read. */
+  #excerpt: { readonly untilMs: number } & Partial<Record<LongSpan, LongRecap>>;
+  /** The Unix time of the last measurement. */
+  #wallMs: number;
   /** Records the signed series while the disk has no room for a file of the store. */
   #spareStore: SeriesStore | null = null;
   #chosenAtMs = Number.NEGATIVE_INFINITY;
@@ -70,16 +82,17 @@ export class LongHistory {
   /** Never rejects: without a readable file, the history has only the values of the store. */
   static async open(options: LongHistoryOptions): Promise<LongHistory> {
     const saved = await options.file.read(parseLongHistory);
-    return new LongHistory(options, saved ?? { isShared: false, month: emptyRecap('month'), year: emptyRecap('year') });
+    return new LongHistory(options, saved ?? { isShared: false, series: new Map() });
   }
 
-  private constructor(options: LongHistoryOptions, { isShared, month, year }: SavedHistory) {
+  private constructor(options: LongHistoryOptions, { isShared, series }: SavedHistory) {
     this.#options = options;
-    this.#earlier = { month: [month], year: [year] };
-    this.#excerpt = { month, year };
+    this.#series = series;
+    this.#wallMs = options.openedAtMs;
+    this.#excerpt = { untilMs: options.openedAtMs };
     this.#isShared = isShared;
     // The first run may have reached no peer, so each start searches for a predecessor until the node has two days.
-    this.#awaitedSpans = new Set(year.series.every(({ means }) => means.length < 2) ? spans : []);
+    this.#awaitedSpans = new Set(this.recap('year').series.every(({ means }) => means.length < 2) ? spans : []);
     options.file.keepSaved?.(() => this.#format());
   }
 
@@ -89,6 +102,7 @@ export class LongHistory {
    */
   update(values: readonly RecordedValue[], isComplete: boolean, now: Now): void {
     const { store, guard } = this.#options;
+    this.#wallMs = now.wallMs;
     this.#startedAtMs ??= now.monotonicMs;
     const uptimeMs = now.monotonicMs - this.#startedAtMs;
     if (isComplete && (uptimeMs < settleMs || now.monotonicMs >= this.#chosenAtMs + minuteMs)) {
@@ -108,7 +122,10 @@ export class LongHistory {
     if (untilMs !== this.#readUntilMs) {
       this.#readUntilMs = untilMs;
       this.#pendingReads += 1;
-      const reading = this.#reading.then(() => this.#readStores(untilMs)).finally(() => (this.#pendingReads -= 1));
+      const stores = [store, ...(this.#spareStore === null ? [] : [this.#spareStore])];
+      const reading = this.#reading
+        .then(() => this.#readStores(stores, untilMs))
+        .finally(() => (this.#pendingReads -= 1));
       this.#reading = reading.catch(() => undefined);
       guard(() => reading.then(() => this.#publishIfDue(now)));
     } else this.#publishIfDue(now);
@@ -116,43 +133,65 @@ export class LongHistory {
 
   /** Returns the month or the year of all signed series, whether or not they are published. */
   recap(span: LongSpan): LongRecap {
-    return this.#excerpt[span];
+    const endMs = endOfLastStep(span, this.#excerpt.untilMs);
+    const readerOf = (metric: string): StepReader | undefined => this.#series.get(metric)?.[span].stepAt;
+    return (this.#excerpt[span] ??= recapOfSteps(span, endMs, [...this.#series.keys()], readerOf));
   }
 
-  /** Never rejects. */
-  save(): Promise<void> {
-    return this.#options.file.write(this.#format());
+  /** Call it when the node stops. Never rejects. */
+  async save(): Promise<void> {
+    // The spare store ends with the process, so the file also gets its open step.
+    const openEndMs = endOfLastStep('month', this.#wallMs) + longSpans.month.stepMs;
+    if (this.#spareStore !== null) await this.#readStores([this.#spareStore], openEndMs);
+    await this.#options.file.write(this.#format());
   }
 
-  /** A living series keeps its place. Then come new series, ended series, and the series that only the records still have. */
+  #isWanted({ id, entry, latest }: StoredSeries): boolean {
+    const { hidesNames, customMetrics } = this.#options;
+    const metric = signedIdOf(id);
+    const mayBePrivate = hidesNames && latest === null && !this.#series.has(metric);
+    return !mayBePrivate && isWanted(metric, entry.source, customMetrics());
+  }
+
+  /** A living series keeps its place. Then come new series, signed series that have ended, and other ended series. */
   #chooseSigned(values: readonly RecordedValue[]): string[] {
-    const { store, customMetrics } = this.#options;
-    const custom = customMetrics();
-    const isSigned = (id: string, source: string): boolean => isWanted(signedIdOf(id), source, custom);
-    const stored = [...store.series, ...(this.#spareStore?.series ?? [])]
-      .filter(({ id, entry }) => isSigned(id, entry.source))
+    const custom = this.#options.customMetrics();
+    const stored = [...this.#options.store.series, ...(this.#spareStore?.series ?? [])]
+      .filter((series) => this.#isWanted(series))
       .sort((a, b) => a.entry.firstSequence - b.entry.firstSequence);
     const isLiving = ({ file, entry }: StoredSeries): boolean => file.idleMinutesOf(entry) < keepPlaceMinutes;
-    const measured = values.filter(({ id, source, isPrivate }) => !isPrivate && isSigned(id, source));
-    return withinQuotas([
-      ...[...stored.filter(isLiving), ...measured, ...stored].map(({ id }) => signedIdOf(id)),
-      ...spans.flatMap((span) => this.#earlier[span]).flatMap(({ series }) => series.map(({ metric }) => metric)),
-    ]);
+    const measured = values.filter(
+      ({ id, source, isPrivate }) => !isPrivate && isWanted(signedIdOf(id), source, custom),
+    );
+    const living = new Set([...stored.filter(isLiving), ...measured].map(({ id }) => signedIdOf(id)));
+    const signed = [...this.#series.keys()];
+    const ended = stored.map(({ id }) => signedIdOf(id));
+    return withinQuotas([...signed.filter((metric) => living.has(metric)), ...living, ...signed, ...ended]);
   }
 
-  async #readStores(untilMs: number): Promise<void> {
-    const stores = [this.#options.store, ...(this.#spareStore === null ? [] : [this.#spareStore])];
-    await this.#options.store.opened;
+  /** A series that is no longer wanted keeps its signed steps, and gets no new ones. */
+  async #readStores(stores: readonly SeriesStore[], untilMs: number): Promise<void> {
+    await Promise.all(stores.map(({ opened }) => opened));
     const signed = this.#chooseSigned([]);
-    for (const span of spans) {
+    const isSigned = (series: StoredSeries): boolean =>
+      signed.includes(signedIdOf(series.id)) && this.#isWanted(series);
+    const read = async (span: LongSpan): Promise<(metric: string) => StepReader> => {
       const endMs = endOfLastStep(span, untilMs);
-      const reads = stores.map((store) => sourceOfStore(store, span, endMs, signed).catch(unlessFileError));
-      const recaps = [...this.#earlier[span], this.#excerpt[span]];
-      const sources = [...(await Promise.all(reads)), ...recaps.map(sourceOfRecap)];
-      this.#excerpt[span] = recapOfSteps(span, endMs, signed, (metric) =>
-        joinReaders(sources.flatMap((source) => source?.(metric) ?? [])),
-      );
-    }
+      const reads = stores.map((store) => {
+        // The spare store begins anew with each start, so the run with the larger part of two hours gives their mean.
+        const minShare = store === this.#spareStore && span === 'month' ? 0.5 : 1;
+        return sourceOfStore(store, span, endMs, isSigned, minShare).catch(unlessFileError);
+      });
+      const sources = await Promise.all(reads);
+      return (metric) => joinReaders(sources.flatMap((source) => source?.(metric) ?? []));
+    };
+    const [month, year] = [await read('month'), await read('year')];
+    for (const metric of signed)
+      keepSteps(this.#series.getOrInsertComputed(metric, emptyRings), untilMs, month(metric), year(metric));
+    // A predecessor that has appeared during the read keeps its series, as far as the quotas allow.
+    const kept = withinQuotas([...signed, ...this.#series.keys()]);
+    this.#series = new Map(kept.map((metric) => [metric, this.#series.get(metric) ?? emptyRings()]));
+    this.#excerpt = { untilMs };
     this.#text = null;
   }
 
@@ -162,7 +201,8 @@ export class LongHistory {
       const recap = this.#options.recapOfPredecessor(span);
       if (recap === undefined) continue;
       this.#awaitedSpans.delete(span);
-      this.#earlier[span].push(recap);
+      for (const { metric } of recap.series)
+        inherit(this.#series.getOrInsertComputed(metric, emptyRings), span, recap, metric);
       // Publish the record again before the other nodes delete the old copy. The predecessor has checked the network's size.
       this.#isShared ||= recap.series.length > 0;
       this.#publishedPeriods.delete(span);
@@ -191,17 +231,37 @@ export class LongHistory {
     }
   }
 
-  /** The file keeps a record that ends after the excerpt, because the clock may be behind, as before it is set. */
   #format(): string {
-    const newest = (span: LongSpan): LongRecap => {
-      const [saved] = this.#earlier[span];
-      return saved.endMs > this.#excerpt[span].endMs ? saved : this.#excerpt[span];
-    };
-    return (this.#text ??= formatLongHistory({
-      isShared: this.#isShared,
-      month: newest('month'),
-      year: newest('year'),
-    }));
+    return (this.#text ??= formatLongHistory({ isShared: this.#isShared, series: this.#series }));
+  }
+}
+
+/** Copies the stored steps of a series into its rings. */
+function keepSteps(
+  { month, year }: SeriesRings,
+  untilMs: number,
+  storedMonth: StepReader,
+  storedYear: StepReader,
+): void {
+  const monthStartsMs = startsOf('month', untilMs);
+  for (const startMs of monthStartsMs) {
+    const step = joinReaders([storedMonth, month.stepAt])(startMs);
+    if (step !== undefined) month.set(startMs, step);
+  }
+  for (const startMs of startsOf('year', endOfLastStep('year', untilMs))) {
+    const isIncomplete = storedYear(startMs)?.isPartial ?? year.stepAt(startMs) === undefined;
+    const isInMonth = monthStartsMs.includes(startMs);
+    const completed = isIncomplete && isInMonth ? dayOfMonth(startMs, month.stepAt, storedMonth) : undefined;
+    const step = joinReaders([storedYear, () => completed, year.stepAt])(startMs);
+    if (step !== undefined) year.set(startMs, step);
+  }
+}
+
+function inherit(rings: SeriesRings, span: LongSpan, recap: LongRecap, metric: string): void {
+  const read = sourceOfRecap(recap)(metric);
+  for (const startMs of startsOf(span, endOfLastStep(span, recap.endMs))) {
+    const step = read?.(startMs);
+    if (step !== undefined) rings[span].fill(startMs, step);
   }
 }
 
