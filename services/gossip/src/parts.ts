@@ -25,7 +25,7 @@ import { Overlay } from './membership/overlay.ts';
 import { storeViewDigest, ViewComparison } from './membership/view-digest.ts';
 import { EventLog } from './programs/event-log.ts';
 import { EventRepair } from './programs/event-repair.ts';
-import { Handover } from './programs/handover.ts';
+import { BundleHandover } from './programs/handover.ts';
 import { Isolation } from './programs/isolation.ts';
 import { PastBundles } from './programs/past-bundles.ts';
 import { RunAnnouncements } from './programs/run-announcements.ts';
@@ -62,7 +62,7 @@ export class Parts {
   readonly runAnnouncements: RunAnnouncements;
   readonly pastBundles: PastBundles;
   readonly isolation: Isolation;
-  readonly handover: Handover;
+  readonly handover: BundleHandover;
   readonly turns: Turns;
 
   readonly #dispatchMessage: MessageHandler;
@@ -87,7 +87,7 @@ export class Parts {
       this.connections.refuse(via, 'rejected record: signature-invalid'),
     );
     this.isolation = new Isolation(this.context, this.eventLog);
-    this.handover = new Handover(this.context, this.outbox, this.eventLog, {
+    this.handover = new BundleHandover(this.context, this.outbox, this.eventLog, {
       resend: (peer, bundles) => this.eventRepair.send(peer, bundles),
       ping: (peer) => this.programQueue.isEmptyFor(peer) && this.antiEntropy.ping(peer),
     });

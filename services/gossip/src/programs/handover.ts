@@ -29,7 +29,7 @@ export interface HandoverListener {
   ping(peer: PeerConnection): boolean;
 }
 
-export class Handover {
+export class BundleHandover {
   readonly #context: Context;
   readonly #outbox: Outbox;
   readonly #log: EventLog;
