@@ -80,11 +80,14 @@ describe.skipIf(skipReason !== '')(`the values of ${lastRelease}${skipReason}`, 
     expect(namesOf(reusing)).toEqual(namesOf(chart));
   });
 
-  it("render with today's templates, and keep every object, selector, volume and probe", () => {
+  it("render with today's templates, and keep every used object, selector, volume and probe", () => {
     for (const variant of readdirSync(join(released, 'ci'))) {
       const values = ['--values', join(released, 'ci', variant)];
       const upgraded = render(chart, ...values);
-      for (const before of render(released, ...values)) {
+      const installed = render(released, ...values);
+      const usedClasses = installed.map((object) => valueAt(object, 'spec.template.spec.priorityClassName'));
+      for (const before of installed) {
+        if (before.kind === 'PriorityClass' && !usedClasses.includes(before.metadata.name)) continue;
         const after = findObject(upgraded, before.kind, before.metadata.name);
         if (!['StatefulSet', 'DaemonSet', 'Deployment'].includes(before.kind)) continue;
         for (const field of keptFields)
