@@ -22,7 +22,7 @@ function setUp(unconfirmed: { events: number; hasValues: boolean }) {
     joining,
     hasUnsentValues: () => false,
     scheduler: time.scheduler,
-    onError: expect.unreachable,
+    onError: (error) => expect.unreachable(error.message),
   });
   const stop = async (): Promise<string | undefined> => {
     const loss = watch.finish(Promise.resolve());
