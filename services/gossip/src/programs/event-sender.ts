@@ -16,7 +16,7 @@ export class EventSender implements RunListener {
   /** In the order of their incarnations. */
   readonly runs: EventRun[] = [];
   readonly #context: Context;
-  /** The incarnations up to this one have left the list, and must not be passed on again. */
+  /** The highest incarnation that was removed from `runs`. Its events, and older events, are not delivered again. */
   #droppedIncarnation = 0;
   #passedIncarnation = 0;
   /** The run whose batches were last replaced by a gap, because they arrived after a later run. */

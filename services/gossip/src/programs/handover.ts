@@ -1,6 +1,6 @@
 /**
- * Makes sure that another member has this program's events, values and farewell (PROTOCOL 7.21). The transport reports only
- * what it has sent, so the program asks its peers for a receipt, and sends again what a receipt lacks.
+ * Makes sure that another member has this program's events, values and farewell (PROTOCOL 7.21). The transport does not
+ * confirm delivery, so the program asks its peers for a receipt, and retransmits each bundle that the receipt does not list.
  */
 import type { Outbox } from '../dissemination/outbox.ts';
 import type { Unconfirmed } from '../engine-interface.ts';

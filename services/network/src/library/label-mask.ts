@@ -1,4 +1,4 @@
-/** Masks passwords, tokens and addresses in the labels of a program's series, as a node masks those of an annotated pod. */
+/** Masks passwords, tokens and addresses in a program's labels, by the rules that also apply to annotated pods. */
 import { BoundedMap, signingInput, snapshotLimits } from '@starling/gossip';
 import { withTag } from '@starling/runtime';
 import { gap, quoteLabel } from '@starling/runtime/masking';

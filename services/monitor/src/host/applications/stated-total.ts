@@ -7,8 +7,8 @@ export interface Period {
 }
 
 /**
- * The total rises in steps, and `readAtMs` says for which time it holds. So the rates are exact at any pace of the program,
- * and need not wait for a payout as those of a `RisingTotal` do.
+ * The total rises in steps, and `readAtMs` says for which time it holds. So the rates are exact at any pace of the program.
+ * A `RisingTotal` spreads each increase over later readings instead, which would delay the rates.
  */
 export class StatedTotal {
   /** The time at which the total was zero. */

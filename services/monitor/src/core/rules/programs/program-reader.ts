@@ -31,7 +31,7 @@ export interface ProgramTotals {
 
 export interface ProgramNumbers {
   readonly gauges: readonly ProgramValue[];
-  /** The same object until newer totals arrive. Undefined before the first totals. */
+  /** The newest totals, if any have arrived. The object is replaced only when newer totals arrive. */
   readonly totals: ProgramTotals | undefined;
 }
 

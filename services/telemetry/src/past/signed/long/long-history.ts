@@ -4,9 +4,9 @@
  *
  *     starling history db-1 --since 1y --csv
  *
- * Both records are an excerpt of the store, which is read every two hours. The file `history-long` keeps the excerpt, and with
- * it the values that the store lacks: those of a predecessor, and those from before the store. In a network of more than 200
- * nodes, the copies would take too much memory, so each node then keeps only its own records.
+ * Both records are an excerpt of the store, which is read every two hours. The file `history-long` keeps the excerpt. It also
+ * keeps the values that the store lacks, because they come from a predecessor or are older than the store. In a network of more
+ * than 200 nodes, the copies would take too much memory, so each node then keeps only its own records.
  */
 import { dayMs, hourMs, minuteMs } from '@starling/contract';
 import { limits, type Now } from '@starling/gossip';
