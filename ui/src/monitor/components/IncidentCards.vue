@@ -77,7 +77,7 @@ const cards = computed(() =>
       affectedNames: namesOfAffected(affected),
       firstCommand: hasCommand ? firstCommandOf(first, props.graph, (node) => nameOf(view, node)) : null,
     });
-    const victims = victimRowsOf(affected, first);
+    const victims = victimRowsOf(affected, first, network.memberNoun.value);
     return {
       ...item,
       notes: [item.text, item.traits.join(', '), ...ownCheckNotesOf(ownChecks, victims, first)].filter(Boolean),

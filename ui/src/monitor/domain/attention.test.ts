@@ -209,3 +209,8 @@ describe('rejected records', () => {
     }
   });
 });
+
+it('a row of several victims names them with the noun of the members', () => {
+  const victims = [1, 2, 3].map((number) => findingOf(idOf(number), 'overloaded', { name: `starling-${number}` }));
+  expect(victimRowsOf(victims, undefined, 'pod')).toMatchObject([{ name: '3 pods' }]);
+});

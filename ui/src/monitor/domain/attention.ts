@@ -84,12 +84,13 @@ function nounOf(view: NetworkView, ids: Iterable<string>): string {
 export function victimRowsOf(
   affected: readonly Finding[],
   cause?: Finding,
+  memberNoun = 'machine',
 ): { key: string; name: string; text: string; label: string }[] {
   const sorted = [...affected].sort((a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b));
   const groups = groupBy(sorted, ({ node, key, id }) => (node === '' ? key : id));
   return [...groups].map(([key, group]) => {
     const names = namesOfAffected(group);
-    const name = names.length > 2 ? `${formatCount(names.length)} machines` : names.join(', ');
+    const name = names.length > 2 ? `${formatCount(names.length)} ${memberNoun}s` : names.join(', ');
     return { key, name, ...wordsOfVictim(group[0], namesOfAffected([group[0]]), cause) };
   });
 }
