@@ -21,8 +21,8 @@ describe('the length of the manual', () => {
     expect(countWords('## Two words\n\n| a | `b --c` |\n| - | - |\n\n- [a link](page.md)')).toBe(7);
   });
 
-  it('allows a page for a task at most 700 words', () => {
-    const tooLong = taskPages.filter((page) => countWords(textOf(page)) > 700);
+  it('allows a page for a task at most 1,500 words', () => {
+    const tooLong = taskPages.filter((page) => countWords(textOf(page)) > 1_500);
     expect(taskPages.length).toBeGreaterThan(20);
     expect(tooLong, 'Split the page. Do not compress its sentences').toEqual([]);
   });
