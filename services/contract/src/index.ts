@@ -36,6 +36,7 @@ export type * from './types.ts';
 export { selectMetrics } from './metric-selection.ts';
 export * from './person.ts';
 export { csvCell, csvMediaType } from './csv.ts';
+export * from './histogram.ts';
 export * from './metric-combination.ts';
 export * from './series-text.ts';
 export * from './service-labels.ts';

@@ -40,6 +40,17 @@ export function seriesCsv(response: SeriesResponse, isTrimmed: boolean = false):
   return [header, ...texts.slice(Math.max(0, first))].map((cells) => `${cells.join(',')}\n`).join('');
 }
 
+/** Returns why a response must not be shown, if a node of an earlier release has answered without a parameter. */
+export function ignoredParameterOf(
+  query: { readonly quantile?: unknown; readonly share?: unknown },
+  response: SeriesResponse,
+): string | undefined {
+  const ignored = (['quantile', 'share'] as const).find(
+    (name) => query[name] !== undefined && response[name] === undefined,
+  );
+  return ignored && `The answering node cannot compute a ${ignored}. Upgrade that node to release 0.11.0 or later.`;
+}
+
 export function includesTime({ from, to }: IncompleteSpan, atMs: number): boolean {
   return Date.parse(from) <= atMs && atMs < Date.parse(to);
 }

@@ -54,11 +54,15 @@ const label = object({
 const listedMetric = object(
   {
     ...metric.properties,
+    isHistogram: {
+      type: 'boolean',
+      description: 'True for a histogram, which has a `quantile`. Its `unit` is the unit of the observed values',
+    },
     labels: { type: 'array', items: label },
     machines: { type: 'integer', description: 'The number of machines that have the metric' },
     series: { type: 'integer', description: 'The number of matching series on these machines' },
   },
-  ['isMeaningUnknown'],
+  ['isMeaningUnknown', 'isHistogram'],
 );
 
 const listResponse = object({
@@ -102,6 +106,8 @@ const valuesResponse = object(
     metric,
     by: { type: 'string', description: 'As in the request' },
     statistic: { type: 'string', enum: ['mean', 'max'] },
+    quantile: { type: 'number', description: 'Present if the values are this quantile' },
+    share: { type: 'string', description: 'Present if the values are this share, from 0 to 1' },
     from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
     to: {
       type: 'string',
@@ -121,7 +127,7 @@ const valuesResponse = object(
       description: 'The steps whose values may lack a machine or a series, at most 256 spans',
     },
   },
-  ['to'],
+  ['to', 'quantile', 'share'],
 );
 
 export type SeriesListResponse = FromSchema<typeof listResponse>;
@@ -157,8 +163,22 @@ export const getSeries = {
   path: '/v1/series/values',
   summary: 'Up to a year of one metric of machines, services, sites or applications, as the lines of a chart',
   query: {
-    metric: { type: 'string', description: 'Required: the name of a metric, or an id with labels in braces' },
+    metric: {
+      type: 'string',
+      description:
+        'Required: the name of a metric, or an id with labels in braces. A counter and a histogram give the rate of their events',
+    },
     ...selection,
+    quantile: {
+      type: 'string',
+      description:
+        'A number between 0 and 1, such as `0.99`. Gives this quantile of a histogram, over all series of each line. A step without events has no value',
+    },
+    share: {
+      type: 'string',
+      description:
+        'Labels as in `filter`, such as `status=5*`. Gives the part of the events of a counter or a histogram that has these labels. A step without events has no value',
+    },
     by: {
       type: 'string',
       description:
