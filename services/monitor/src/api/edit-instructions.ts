@@ -123,9 +123,9 @@ export function describeReferences(
   return sentences.length === 0 ? null : printable([...new Set(sentences)].join(' '));
 }
 
-function flagsOf({ where = {}, on = {}, optional, ...fields }: RuleFields): string[] {
+function flagsOf({ where = {}, on = {}, share = {}, sum, optional, ...fields }: RuleFields): string[] {
   const quote = (pattern: string): string => (/^[\w./:*-]+$/.test(pattern) ? pattern : JSON.stringify(pattern));
-  const filters = Object.entries({ where, on }).flatMap(([flag, filter]) =>
+  const filters = Object.entries({ share, where, on }).flatMap(([flag, filter]) =>
     Object.entries(filter).flatMap(([label, patterns]) =>
       patterns.map((pattern) => [flag, `${label}=${quote(pattern)}`] as const),
     ),
@@ -134,7 +134,7 @@ function flagsOf({ where = {}, on = {}, optional, ...fields }: RuleFields): stri
   const flags = [...Object.entries(values), ...filters].flatMap(([flag, value]) =>
     String(value).startsWith('-') ? `--${flag}=${value}` : [`--${flag}`, String(value)],
   );
-  return optional === true ? [...flags, '--optional'] : flags;
+  return [...flags, ...(sum === true ? ['--sum'] : []), ...(optional === true ? ['--optional'] : [])];
 }
 
 function argumentsOf(edit: PolicyEdit): string {

@@ -30,6 +30,9 @@ export const ruleSettingSchema = object(
       description: 'What the policy does to the rule. A `varied` rule has several entries, and lists no thresholds',
     },
     metric: { type: 'string' },
+    quantile: { type: 'number' },
+    share: { type: 'string', description: 'The labels of the events whose share is evaluated, such as `status=5*`' },
+    sum: { type: 'boolean', description: 'Present if the rule evaluates the sum of each service' },
     measure: { type: 'string' },
     above: { type: 'number' },
     below: { type: 'number' },
@@ -37,7 +40,7 @@ export const ruleSettingSchema = object(
     overSeconds: { type: 'number' },
     scope: { type: 'string', description: 'For people, such as `service=shop/db on role=db`; empty for all series' },
   },
-  ['metric', 'measure', 'above', 'below', 'critical', 'overSeconds'],
+  ['metric', 'quantile', 'share', 'sum', 'measure', 'above', 'below', 'critical', 'overSeconds'],
 );
 
 export type RuleSetting = FromSchema<typeof ruleSettingSchema>;
@@ -51,6 +54,9 @@ export const ruleFieldsSchema = {
   additionalProperties: false,
   properties: {
     metric: { type: 'string' },
+    quantile: { type: 'number' },
+    share: patterns,
+    sum: { type: 'boolean' },
     where: patterns,
     on: patterns,
     above: threshold,

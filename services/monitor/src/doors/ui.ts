@@ -4,6 +4,7 @@ export { parseSubject, subjectId } from '../core/causes/subject.ts';
 export { isAbsence, kindOf } from '../core/findings/finding-kinds.ts';
 export type { Rule } from '../core/rules/rule.ts';
 export { isShare, rangeOf } from '../core/rules/rule-doubts.ts';
+export { measureQuantile, measureShare, minOffendingEvents } from '../core/rules/services/event-measures.ts';
 export { timeLeftIdOf } from '../host/forecasts/share-kinds.ts';
 export { withOtherSides } from '../members/links/other-sides.ts';
 export { rejectionAdvice } from '../members/presence/rejections.ts';

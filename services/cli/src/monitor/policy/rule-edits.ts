@@ -17,10 +17,18 @@ export const setRuleCommand = defineCommand({
   examples: [
     'rules set filesystem-full --above 0.8',
     'rules set db-memory --metric starling.service.memory.usage --where service=shop/db --above 2GB --over 5m',
+    'rules set slow --metric http_request_duration_seconds --quantile 0.99 --above 500ms',
   ],
   arguments: { name },
   flags: {
     metric: { value: 'name', help: 'the metric of a new rule' },
+    quantile: { value: 'number', help: "evaluate this quantile of each service's histogram, such as 0.99" },
+    share: {
+      value: 'text',
+      list: true,
+      help: "evaluate the share of each service's events with these labels, such as status=5*",
+    },
+    sum: { help: 'evaluate the sum of each service' },
     above: { value: 'threshold', help: 'the rule fires above this number, size or duration' },
     below: { value: 'threshold', help: 'the rule fires below this number, size or duration' },
     critical: { value: 'threshold', help: 'beyond this value, the condition is critical; "none" for never' },
@@ -34,6 +42,9 @@ export const setRuleCommand = defineCommand({
   async run({
     name: ruleName,
     metric,
+    quantile,
+    share,
+    sum,
     above,
     below,
     critical,
@@ -46,11 +57,14 @@ export const setRuleCommand = defineCommand({
   }): Promise<number> {
     const given = Object.entries({
       metric,
+      quantile: readNumber(quantile),
+      share: readPatterns('share', share),
+      sum: sum || undefined,
       where: readPatterns('where', where),
       on: readPatterns('on', on),
-      above: readThreshold(above),
-      below: readThreshold(below),
-      critical: critical === 'none' ? false : readThreshold(critical),
+      above: readNumber(above),
+      below: readNumber(below),
+      critical: critical === 'none' ? false : readNumber(critical),
       over,
       optional: optional || undefined,
       text,
@@ -79,7 +93,7 @@ export const removeRuleCommand = defineCommand({
 });
 
 /** A size or a duration stays a text, which the parser of the policy reads. */
-function readThreshold(text: string | undefined): number | string | undefined {
+function readNumber(text: string | undefined): number | string | undefined {
   return text === undefined || text.trim() === '' || !Number.isFinite(Number(text)) ? text : Number(text);
 }
 

@@ -8,7 +8,7 @@ type Field = keyof RuleSetting;
 
 const thresholds = ['above', 'below', 'critical'] as const;
 /** A threshold means something else once one of these fields has changed. */
-const meaning: readonly Field[] = ['metric', 'measure', 'scope'];
+const meaning: readonly Field[] = ['metric', 'quantile', 'share', 'sum', 'measure', 'scope'];
 const figures: readonly Field[] = [...meaning, ...thresholds, 'overSeconds'];
 
 /** Returns a sentence with the present value and the value that was seen, or null if the edit loses no other edit. */

@@ -36,9 +36,13 @@ function settingOf(name: string, [first, ...others]: readonly RuleChange[]): Rul
   return { name, isBuiltIn, scope, ...(rule === undefined ? { state: 'off' } : { state: 'set', ...figuresOf(rule) }) };
 }
 
-function figuresOf({ metric, measure, above, below, critical, overSeconds = 0 }: Rule): Partial<RuleSetting> {
+function figuresOf(rule: Rule): Partial<RuleSetting> {
+  const { metric, quantile, share, sum, measure, above, below, critical, overSeconds = 0 } = rule;
   return {
     metric,
+    ...(quantile !== undefined && { quantile }),
+    ...(share !== undefined && { share: describeSelector(share) }),
+    ...(sum === true && { sum }),
     ...(measure !== undefined && { measure }),
     ...(above !== undefined && { above }),
     ...(below !== undefined && { below }),

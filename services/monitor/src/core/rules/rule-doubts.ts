@@ -16,7 +16,7 @@ export interface Range {
   readonly max: number;
 }
 
-type Subject = Pick<Rule, 'metric' | 'measure' | 'above'>;
+type Subject = Pick<Rule, 'metric' | 'measure' | 'above' | 'share' | 'sum'>;
 
 /** Matches Starling's built-in metrics whose values are fractions from 0 to 1. */
 const ownShare = /^(?:system|starling)\.(?:.*[._])?(?:utilization|ratio|pressure|iowait)(?:$|\.)/;
@@ -58,7 +58,15 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
     doubts.push(`${rule.metric} is a time. To judge its age, add "measure": "age"`);
   if (rule.metric === 'starling_job_exit_code' && given.overSeconds !== undefined)
     doubts.push('"over" averages the exit codes. To tolerate failed runs, use starling job --failures');
-  return { rule: checked, doubts };
+  return { rule: checked, doubts: [...doubts, ...doubtsAboutShare(given)] };
+}
+
+/** No event would match such a pattern, and a share of zero looks healthy. */
+function doubtsAboutShare({ share = {} }: Partial<Rule>): string[] {
+  return Object.values(share)
+    .flat()
+    .filter((pattern) => /\.[.*+]|[|,^$[\\]|^[!<>=~]|^\d00-\d99$/.test(pattern))
+    .map((pattern) => `"${pattern}" in "share" is read as plain text. Write * for any text, as in ["5*", "429"]`);
 }
 
 /**
@@ -66,7 +74,8 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
  * percentage. Custom metrics named `_ratio` may really exceed 1, so for them only thresholds of 20 or more are
  * suspicious.
  */
-export function isShare({ metric, measure }: Subject, threshold: number): boolean {
+export function isShare({ metric, measure, sum }: Subject, threshold: number): boolean {
+  if (sum === true) return false;
   if (measure === 'increase' && metric.includes('pressure')) return false;
   const isFar = threshold >= 20;
   if (metric.endsWith('_ratio') && !metric.includes('.')) return isFar;
@@ -78,6 +87,12 @@ export function isShare({ metric, measure }: Subject, threshold: number): boolea
  * crossed.
  */
 export function rangeOf(rule: Subject): Range {
+  if (rule.share !== undefined) return { min: 0, max: 1 };
+  const range = rangeOfSeries(rule);
+  return rule.sum === true ? { ...range, max: Number.POSITIVE_INFINITY } : range;
+}
+
+function rangeOfSeries(rule: Subject): Range {
   const { metric, measure, above = 0 } = rule;
   const any = { min: Number.NEGATIVE_INFINITY, max: Number.POSITIVE_INFINITY };
   if (measure === 'age' || /^starling\.(?:gateway\.)?certificate\.remaining_ratio$/.test(metric)) return any;

@@ -19,8 +19,14 @@ export type Measure = (typeof measures)[number];
 export type AttributeFilter = Readonly<Record<string, readonly string[]>>;
 
 export interface Rule {
-  /** The name of the metric. The rule is evaluated separately for each series of the metric. */
+  /** The name of the metric. The rule is evaluated separately for each series, unless it has one of the next three fields. */
   readonly metric: string;
+  /** Evaluates this quantile of a histogram for each service, such as 0.99. */
+  readonly quantile?: number;
+  /** Evaluates for each service the part of a counter's events that match this filter. */
+  readonly share?: AttributeFilter;
+  /** Evaluates for each service the sum of a counter's rates, or of a gauge's values. */
+  readonly sum?: boolean;
   /** Attribute filters: the rule evaluates only the series that match `where` and do not match `except`. */
   readonly where?: AttributeFilter;
   readonly except?: AttributeFilter;

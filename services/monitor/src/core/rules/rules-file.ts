@@ -6,6 +6,7 @@ import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printP
 import { findingKinds } from '../findings/finding-kinds.ts';
 import { checkRule, type CheckedRule } from './rule-doubts.ts';
 import { type AttributeFilter, defaultRules, faultMetrics, measures, type Rule, type Rules } from './rules.ts';
+import { findQuestionError, isServiceRule } from './services/question.ts';
 import { readThreshold } from './thresholds.ts';
 
 export interface RuleSet {
@@ -49,7 +50,10 @@ const fields: ReadonlyMap<string, FieldReader> = new Map([
   ['keep', field('keepSeconds', (value) => readSeconds(value, dayMs), aDuration)],
   ['where', field('where', readFilter, aFilter)],
   ['except', field('except', readFilter, aFilter)],
-  ['optional', field('isOptional', (value) => (typeof value === 'boolean' ? value : undefined), 'true or false')],
+  ['quantile', field('quantile', readQuantile, 'a number between 0 and 1 without quotes, such as 0.99 for p99')],
+  ['share', field('share', readFilter, 'the labels of the events that count, such as { "status": "5*" }')],
+  ['sum', field('sum', readFlag, 'true or false')],
+  ['optional', field('isOptional', readFlag, 'true or false')],
   ['text', field('text', readWords, 'a text')],
 ]);
 
@@ -189,9 +193,20 @@ export function readRule(name: string, node: JsonNode, lineAt: LineAt, present?:
   const { given, doubts: unitDoubts } = convertThresholds(written, original);
   const rule = merge(given, original);
   if (rule.metric === '') return invalid(`"metric" is missing${suggest()}`);
-  if ((rule.above === undefined) === (rule.below === undefined)) return invalid('it needs either "above" or "below"');
+  const error = findRuleError(name, rule, written);
+  if (error !== null) return invalid(error);
   const checked = checkRule(rule, given, original);
   return { ok: true, value: { ...checked, doubts: [...repeats, ...unitDoubts, ...checked.doubts] } };
+}
+
+function findRuleError(name: string, rule: Rule, written: WrittenChange): string | null {
+  if ((rule.above === undefined) === (rule.below === undefined)) return 'it needs either "above" or "below"';
+  if (isServiceRule(rule) && findingKinds.has(name))
+    return 'a built-in finding cannot judge a whole service. Give the new rule its own name';
+  const withUnit = thresholdFields.find((key) => typeof written[key] === 'string');
+  if (rule.share !== undefined && withUnit !== undefined)
+    return `"${withUnit}" must be a share from 0 to 1, such as 0.05 for 5 %`;
+  return findQuestionError(rule);
 }
 
 function convertThresholds(written: WrittenChange, original: Rule | undefined): { given: Change; doubts: string[] } {
@@ -288,6 +303,14 @@ function readCritical(value: unknown): WrittenChange | null {
 
 function readWords(value: unknown): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+function readFlag(value: unknown): boolean | undefined {
+  return typeof value === 'boolean' ? value : undefined;
+}
+
+function readQuantile(value: unknown): number | undefined {
+  return typeof value === 'number' && value > 0 && value < 1 ? value : undefined;
 }
 
 function readSeconds(value: unknown, maxMs: number): number | undefined {
