@@ -73,6 +73,8 @@ export const meanings: Readonly<Record<string, string>> = {
   'starling.container.cpu.limit': 'CPU limit of a container',
   'starling.container.cpu.throttled_time': 'Seconds for which the CPU limit throttled a container',
   'process.cpu.time': 'CPU seconds of the node itself',
+  'starling.process.cpu.utilization':
+    'Share of one CPU that the node has used since the last sample; only in a replica',
   'process.memory.usage': 'Memory of the node itself',
   'process.unix.file_descriptor.count': 'Open files of the node itself',
   'process.uptime': 'Seconds since the node started',

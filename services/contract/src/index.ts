@@ -20,7 +20,7 @@ export * from './pod-names.ts';
 export * from './presence.ts';
 export * from './printed-commands.ts';
 export * from './headers.ts';
-export { isOwnMetric, mainMetrics } from './main-metrics.ts';
+export { isOwnMetric, mainMetrics, replicaCpuMetric } from './main-metrics.ts';
 export * from './names.ts';
 export * from './problems.ts';
 export * from './quantities.ts';

@@ -11,6 +11,9 @@ export const mainMetrics = [
   'starling.network.round_trip',
 ] as const;
 
+/** The share of one CPU that the process of a replica uses. A stream contains this metric too. */
+export const replicaCpuMetric = 'starling.process.cpu.utilization';
+
 /** Returns true if a user added the metric with this name or id. */
 export function isOwnMetric(name: string): boolean {
   return !/^(?:system|hw|starling|process|nodejs|container)\./.test(name);

@@ -44,6 +44,7 @@ const titles: Readonly<Record<string, string>> = {
   'starling.thread.count': 'Threads',
   'starling.open_file.count': 'Open files',
   'process.cpu.time': 'CPU of Starling',
+  'starling.process.cpu.utilization': 'CPU usage of Starling',
   'process.memory.usage': 'Memory of Starling',
   'process.uptime': 'Uptime of Starling',
   'process.unix.file_descriptor.count': 'Open files of Starling',

@@ -99,7 +99,8 @@ describe.skipIf(skipReason !== '')(`five pods on one machine${skipReason}`, { ti
     onTestFinished(() => void forward.kill());
     await once(forward.stdout, 'data');
     const firstAnswer = await fetch('http://127.0.0.1:8080/v1/nodes');
-    expect(await firstAnswer.json()).toMatchObject({ counts: { alive: 5 } });
+    const withCpu = { values: { 'starling.process.cpu.utilization': expect.any(Number) } };
+    expect(await firstAnswer.json()).toMatchObject({ counts: { alive: 5 }, nodes: podNames(5).map(() => withCpu) });
     await expectOnlyPods('1-started', 5);
   });
 

@@ -20,7 +20,7 @@ import { type Condition, conditionsKind, type RecordKind } from '@starling/telem
 import { encodeConditions } from '../../../services/telemetry/src/records/conditions.ts';
 import { encodeRecap } from '../../../services/telemetry/src/past/format/recap.ts';
 import { recapKind, recapSteps } from '@starling/telemetry/kinds';
-import { mainMetrics } from '@starling/contract';
+import { isReplica, mainMetrics, replicaCpuMetric } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.ts';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.ts';
@@ -139,7 +139,8 @@ export class MadeUpNode {
   /** Reads and judges the machine. Returns whether it has a new condition. */
   measure(atMs: number): boolean {
     this.develop(atMs);
-    this.#readings = [...this.machine.read(atMs), ...this.#receiverReadings];
+    const ownCpu = { metric: gauge(replicaCpuMetric, '1', rounding.thousandth), value: 0.02 * this.machine.noise };
+    this.#readings = [...this.machine.read(atMs), ...this.#receiverReadings, ...(isReplica(this) ? [ownCpu] : [])];
     // The others have no conditions, and judging them would take a third of the time.
     if (atMs < this.changedAtMs) return false;
     if (this.pastValues.size > 0) this.#timeLeft.update(this.#readings, atMs);

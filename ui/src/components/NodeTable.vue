@@ -69,8 +69,7 @@ function gaugesOf(row: Row, { severityOf }: RowNotes): Gauge[] {
   return vitals.value.map((column): Gauge => {
     if (!hasVital(row.known.node, column))
       return { column, number: '', unit: '', note: '', share: null, severity: null, trend: null };
-    const isProcessCpu = column === 'cpu' && isReplica(row.known.node);
-    const value = row.vitals[column] ?? (isProcessCpu ? summaries.recentCpu(row.known.node.id) : null);
+    const value = row.vitals[column];
     return {
       // Decimals matter only when a disk is nearly full.
       number: value === null ? '–' : (100 * value).toFixed(value > 0.99 && value < 1 ? 1 : 0),

@@ -1,5 +1,5 @@
 /** The metrics that nodes report, and the metric that colours the nodes. */
-import type { MetricInfo } from '@starling/contract';
+import { type MetricInfo, replicaCpuMetric } from '@starling/contract';
 import { metricTitle } from './format.ts';
 import type { NetworkView } from './network-view.ts';
 
@@ -18,7 +18,7 @@ export const usefulMetrics = [
   'system.cpu.utilization',
   'system.memory.utilization',
   'system.filesystem.utilization{system.filesystem.mountpoint="/"}',
-  'container.cpu.utilization',
+  replicaCpuMetric,
   'process.memory.usage',
   'starling.network.round_trip',
   'starling.network.loss_ratio',

@@ -2,12 +2,12 @@
 import { isOwnMetric } from '@starling/contract';
 
 const groups: readonly { readonly title: string; readonly pattern: RegExp }[] = [
-  { title: 'CPU', pattern: /^(system\.cpu|starling\.pressure\.cpu)\b/ },
+  { title: 'CPU', pattern: /^(system\.cpu|starling\.(pressure|process)\.cpu)\b/ },
   { title: 'Memory', pattern: /^(system\.(memory|paging)|starling\.(pressure\.memory|memory))\b/ },
   { title: 'Disks', pattern: /^(system\.(filesystem|disk)|starling\.(pressure\.io|filesystem|disk|raid))\b/ },
   { title: 'Network', pattern: /^(system|starling)\.network\b/ },
   { title: 'Sources', pattern: /^starling\.(source|series|user_series)\b/ },
-  { title: 'Machine', pattern: /^(system|hw|starling)\./ },
+  { title: 'System', pattern: /^(system|hw|starling)\./ },
 ];
 const itself = 'Starling itself';
 const own = 'Own metrics';

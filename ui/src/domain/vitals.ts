@@ -1,5 +1,5 @@
 /** The three values that compare machines at a glance. */
-import { isProgram, isReplica } from '@starling/contract';
+import { isProgram, isReplica, replicaCpuMetric } from '@starling/contract';
 import type { KnownNode } from './network-view.ts';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */
@@ -39,7 +39,8 @@ export function vitalsOf({ node, readings }: KnownNode, all: KnownNode['readings
     const path = mountpointOf(id);
     if (path !== undefined && value > (disk ?? -1)) [disk, mountpoint] = [value, path];
   }
-  // The rate of a process's CPU time is its share of one CPU.
-  const cpu = values.get(isReplica(node) ? 'process.cpu.time' : 'system.cpu.utilization') ?? null;
+  // A replica of release 0.10.0 publishes only its CPU time, whose rate is its share of one CPU too.
+  const ofReplica = values.get(replicaCpuMetric) ?? values.get('process.cpu.time');
+  const cpu = (isReplica(node) ? ofReplica : values.get('system.cpu.utilization')) ?? null;
   return { cpu, memory: values.get('system.memory.utilization') ?? null, disk, mountpoint };
 }

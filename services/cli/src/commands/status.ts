@@ -21,7 +21,7 @@ import {
 import { ApiClient } from '../api-client.ts';
 import { defineCommand } from '../command.ts';
 import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.ts';
-import { fetchReplicaCpu, formatMemberTable } from '../member-table.ts';
+import { formatMemberTable } from '../member-table.ts';
 import { jsonFlag, timeOf } from '../terminal.ts';
 import { commandExitCodes } from '../usage.ts';
 
@@ -48,8 +48,7 @@ export const status = defineCommand({
     if (json) process.stdout.write(`${printableJson(answer)}\n`);
     else {
       const headline = presenceSentenceOf(nodes, (iso) => timeOf(iso, asOf.time));
-      const replicaCpu = await fetchReplicaCpu(api, nodes);
-      const members = formatMembers(answer, all ? nodes.length : maxRows, { replicaCpu });
+      const members = formatMembers(answer, all ? nodes.length : maxRows);
       process.stdout.write(`${headline}\n${members}${formatTcpPeers(await api.ask('listPeers'))}`);
     }
     const isMissing = nodes.some((node) => node.state === 'failed' && isExpected(node));
@@ -65,8 +64,6 @@ export async function explainFallback(gateway: string, now: string): Promise<voi
 }
 
 interface MemberDetails {
-  /** A result of `fetchReplicaCpu`. */
-  readonly replicaCpu: ReadonlyMap<string, number>;
   /** What the other sides of a partition see. */
   readonly disagreement?: Disagreement | null;
   /** The ids of the nodes that run on those sides. */
@@ -77,7 +74,7 @@ interface MemberDetails {
 export function formatMembers(
   { asOf, agreement, nodes }: NodesResponse,
   rows: number,
-  { replicaCpu, disagreement = null, cutOff = new Set() }: MemberDetails,
+  { disagreement = null, cutOff = new Set() }: MemberDetails = {},
 ): string {
   const agreeing = `${agreement.agreeing} of ${agreement.total} views`;
   const consensus =
@@ -88,7 +85,7 @@ export function formatMembers(
   const omitted = Math.max(0, nodes.length - rows);
   const versions = describeMixedVersions(groupByVersion(nodes), nodes);
   return [
-    `\n${formatMemberTable(sorted.slice(0, rows), cutOff, replicaCpu)}`,
+    `\n${formatMemberTable(sorted.slice(0, rows), cutOff)}`,
     omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
     versions === null ? '' : `\n${versions}\n`,
     `\nAnswered by the ${nounOfMembers(nodes.filter(({ id }) => id === asOf.node))} ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,

@@ -1,5 +1,5 @@
 import type { ChangesMessage, NodeSummary, SnapshotMessage, StreamedNode, StreamedRecords } from '@starling/contract';
-import { isProgram, mainMetrics } from '@starling/contract';
+import { isProgram, mainMetrics, replicaCpuMetric } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { NetworkReader } from '@starling/telemetry/view';
 import { apiLimits } from './api-limits.ts';
@@ -7,7 +7,7 @@ import type { FindingChanges } from './finding-changes.ts';
 import type { Changes, Journal } from './journal.ts';
 import { jsonPieces } from './json-body.ts';
 
-const streamedMetrics: ReadonlySet<string> = new Set(mainMetrics);
+const streamedMetrics: ReadonlySet<string> = new Set([...mainMetrics, replicaCpuMetric]);
 /** The default metrics of prom-client, which usually precede the program's own metrics in a registry. */
 const runtimeMetric = /^(?:process|nodejs)_/;
 
@@ -146,7 +146,7 @@ class RecordColumns {
   readonly #programs = Object.create(null) as NonNullable<StreamedRecords['programs']>;
   readonly columns: StreamedRecords = {
     ...{ node: [], ageMs: [], incarnation: [], sequence: [], hops: [], via: [], sampleAgoMs: [], slowSampleAgoMs: [] },
-    values: Object.fromEntries(mainMetrics.map((id) => [id, []])),
+    values: Object.fromEntries(streamedMetrics.values().map((id) => [id, []])),
     programs: this.#programs,
   };
   readonly #nowMs: number;
@@ -168,7 +168,7 @@ class RecordColumns {
     columns.via.push(node.via === null ? null : this.#numberOf(node.via));
     columns.sampleAgoMs.push(this.#agoMs(node.sampleTime));
     columns.slowSampleAgoMs.push(this.#agoMs(node.slowSampleTime));
-    for (const id of mainMetrics) columns.values[id]?.push(node.values[id] ?? null);
+    for (const id of streamedMetrics) columns.values[id]?.push(node.values[id] ?? null);
   }
 
   /** Adds one value of a program. A program may have 128 series, and all of them would make the stream large. */

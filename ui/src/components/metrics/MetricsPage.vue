@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The page "Metrics": one chart of any metric. The address of the page holds everything that the user has chosen. */
 import { computed, onMounted } from 'vue';
-import { printable, type SeriesResponse } from '@starling/contract';
+import { printable, replicaCpuMetric, type SeriesResponse } from '@starling/contract';
 import type { PlotTick } from '../../domain/chart-content.ts';
 import { addressOfQuestion, questionOfAddress, type SeriesQuestion } from '../../domain/series-question.ts';
 import type { Period } from '../../domain/view-history.ts';
@@ -33,6 +33,7 @@ const titles: Readonly<Record<string, string>> = {
   [machineCpu]: 'CPU of machines',
   'system.memory.utilization': 'Memory of machines',
   'system.filesystem.utilization': 'Disks',
+  [replicaCpuMetric]: 'CPU of pods',
 };
 
 const page = usePage();

@@ -7,9 +7,8 @@ import { Graph } from '../../../../monitor/src/core/causes/graph.ts';
 import { groupFindings } from '../../../../monitor/src/core/causes/grouping.ts';
 import { kindOf } from '../../../../monitor/src/core/findings/finding-kinds.ts';
 import { quietIf } from '../../../../monitor/src/core/findings/quiet.ts';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { formatTcpPeers } from '../../commands/status.ts';
-import { fetchReplicaCpu } from '../../member-table.ts';
 import { formatStatusOfOne } from '../status-of-one.ts';
 import { formatStatus } from './status.ts';
 
@@ -178,27 +177,8 @@ it('the status of one machine gives the reason and the remedy of a note', () => 
   );
 });
 
-it('the row of a replica has the last CPU rate and the memory of its process', async () => {
-  const values = { 'process.cpu.time': 86.5, 'process.memory.usage': 2 ** 27 };
+it('the row of a replica has the CPU usage and the memory of its process', () => {
+  const values = { 'starling.process.cpu.utilization': 0.012, 'process.memory.usage': 2 ** 27 };
   const nodes = [{ ...node('pod-0'), labels: { 'starling.replica': 'true' }, values }];
-  const ask = async () => ({ series: [{ node: id, means: [0.2, 0.012, null] }] });
-  const replicaCpu = await fetchReplicaCpu({ ask } as never, nodes);
-  expect(formatStatus({ ...answer('pod-0'), nodes }, [], 1, null, null, replicaCpu)).toMatch(
-    /^pod-0 +reporting +0\.3 s +1\.2 % +128 MiB /m,
-  );
-});
-
-it('a network of machines needs no request for the CPU of replicas', async () => {
-  const ask = vi.fn();
-  expect(await fetchReplicaCpu({ ask } as never, [node('db-1')])).toEqual(new Map());
-  expect(ask).not.toHaveBeenCalled();
-});
-
-it('the row of a replica has a dash for the CPU if the history cannot be read', async () => {
-  const nodes = [{ ...node('pod-0'), labels: { 'starling.replica': 'true' }, values: { 'process.cpu.time': 86.5 } }];
-  const ask = () => Promise.reject(new Error('503 Service Unavailable'));
-  const replicaCpu = await fetchReplicaCpu({ ask } as never, nodes);
-  expect(formatStatus({ ...answer('pod-0'), nodes }, [], 1, null, null, replicaCpu)).toMatch(
-    /^pod-0 +reporting +0\.3 s +- /m,
-  );
+  expect(formatStatus({ ...answer('pod-0'), nodes }, [], 1)).toMatch(/^pod-0 +reporting +0\.3 s +1\.2 % +128 MiB /m);
 });

@@ -35,7 +35,6 @@ import { findingsOf, runningElsewhere, withOtherSides } from '@starling/monitor/
 import { defineCommand } from '../../command.ts';
 import { explainFallback, formatMembers, formatTcpPeers, maxRows, statusDeclaration } from '../../commands/status.ts';
 import { fetchFrom, isHostFolder, queryFlags } from '../../gateway-client.ts';
-import { fetchReplicaCpu } from '../../member-table.ts';
 import { formatTable } from '../../table.ts';
 import { findTeam, type Team, teamFlags } from '../team-filter.ts';
 import { coloured } from '../colours.ts';
@@ -84,10 +83,7 @@ export const status = defineCommand({
       const peers = await api.ask('listPeers');
       const rows = all ? answer.nodes.length : maxRows;
       const scope = caveat ?? (hasOnlyNotes ? await fetchScope(api) : null);
-      const replicaCpu = await fetchReplicaCpu(api, answer.nodes);
-      process.stdout.write(
-        formatStatus(answer, findings, rows, disagreement, scope, replicaCpu) + formatTcpPeers(peers),
-      );
+      process.stdout.write(formatStatus(answer, findings, rows, disagreement, scope) + formatTcpPeers(peers));
     }
     return hasOnlyNotes && caveat === null ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
@@ -128,7 +124,6 @@ export function formatStatus(
   rows: number,
   disagreement: MonitorDisagreement | null = null,
   scope: string | null = null,
-  replicaCpu: ReadonlyMap<string, number> = new Map(),
 ): string {
   const { asOf, nodes } = answer;
   const cutOff = runningElsewhere({ asOf, nodes }, disagreement);
@@ -137,7 +132,7 @@ export function formatStatus(
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
     scope === null ? '' : `${printable(scope)}\n`,
     ...(attention.length === 0 ? [] : ['\n', ...attention]),
-    formatMembers(answer, rows, { disagreement, cutOff, replicaCpu }),
+    formatMembers(answer, rows, { disagreement, cutOff }),
   ].join('');
 }
 
