@@ -29,7 +29,7 @@ export interface PlugIn {
   /** Returns the buttons beside the search. `noun` names the members, such as `machine` or `pod`. */
   readonly shortcutsFor?: (noun: string) => readonly Link[];
   /** The link that the graph offers while the network has one member. */
-  readonly addMember?: Link;
+  readonly addMemberFor?: (noun: string) => Link;
   /** Describes the search, if the plug-in's overview finds more than members and metrics. */
   readonly describeSearch?: (noun: string) => { readonly label: string; readonly title: string };
   /** What the help says about a grey arrow, if a page of the plug-in draws such arrows. */

@@ -40,7 +40,17 @@ describe.skipIf(browserSkipReason !== '')(`The first screen of five pods${browse
     expect(text.replace('All 5 pods on 1 machine report.', '')).not.toMatch(/\b(?:machine|member|node)s?\b/i);
   });
 
-  it('has the CPU usage of each pod before a second total of its CPU time has arrived', async () => {
+  it.each([
+    ['?page=settings', 'Add a pod'],
+    ['?incident=all', 'Incidents'],
+  ])('calls the members pods on the page %s too', async (query, heading) => {
+    const page = await open(query);
+    await page.getByRole('heading', { name: heading, exact: true }).waitFor();
+    await page.getByText('Loading ...').waitFor({ state: 'detached' });
+    expect(await page.locator('body').innerText()).not.toMatch(/\b(?:machine|member|node(?!\.replicas))s?\b/i);
+  });
+
+  it('has the CPU usage of each pod from a single record', async () => {
     const page = await open('', { alterMessage: ({ records }) => void records.slowSampleAgoMs.fill(null) });
     await expect
       .poll(() => page.locator('td.of-cpu .number').allInnerTexts(), poll)

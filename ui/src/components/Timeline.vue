@@ -125,7 +125,7 @@ async function openFromChart(key: string) {
         </ol>
       </li>
       <li v-if="entries.length === 0" class="panel-text secondary">
-        No events yet. Nodes that join, fail or leave are listed here.
+        No events yet. {{ network.memberTitle.value }}s that join, fail or leave are listed here.
       </li>
     </ol>
   </section>

@@ -18,7 +18,7 @@ export const monitor: PlugIn = {
     ...(noun === 'pod' ? [] : [{ text: '+ Machine', ...addMachine }]),
     { text: '+ Check', name: 'settings', fields: { action: 'add-check' } },
   ],
-  addMember: { text: 'Add a machine', ...addMachine },
+  addMemberFor: (noun) => ({ text: `Add a ${noun}`, ...addMachine }),
   describeSearch: (noun) => ({
     label: `Search ${noun}s, services, metrics and incidents`,
     title: `Finds services, metrics and incidents, and ${noun}s by name, id, state, version, label or problem. Put a minus sign in front of a word to exclude ${noun}s.`,

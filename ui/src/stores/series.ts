@@ -41,7 +41,7 @@ export function useSeries({ questions, window, limit, isOnScreen }: SeriesOption
     },
     request: async (showEarly) => {
       const [startAgeMs, endAgeMs] = agesOf(window(), fineMs);
-      if (startAgeMs <= endAgeMs) throw new GatewayApiError('The machines keep their values for a year.');
+      if (startAgeMs <= endAgeMs) throw new GatewayApiError('Values are kept for a year.');
       const ago = (ageMs: number): string => `${Math.round(ageMs / 1_000)}s`;
       const fields = { from: ago(startAgeMs), to: ago(endAgeMs), limit: String(limit()) };
       const askedAtMs = pageTimeMs();

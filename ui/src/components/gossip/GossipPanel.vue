@@ -28,7 +28,8 @@ const emit = defineEmits<{ select: [id: string] }>();
 const network = useNetwork();
 const { memberNoun: noun } = network;
 const page = usePage();
-const { addMember } = usePlugIn();
+const { addMemberFor } = usePlugIn();
+const addMember = computed(() => addMemberFor?.(noun.value));
 const viewport = useWindowSize();
 const count = computed(() => network.view.value?.nodes.size ?? 0);
 watchPostEffect((onCleanup) => {

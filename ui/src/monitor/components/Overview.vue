@@ -63,7 +63,7 @@ const machines = steadyComputed(() => {
   return [...view.nodes.values()].map(({ node }) => ({
     id: node.id,
     name: nameOf(view, node.id),
-    group: isSmall.value ? '' : printable(labelOf(node, groupLabel.value)) || 'other machines',
+    group: isSmall.value ? '' : printable(labelOf(node, groupLabel.value)) || `other ${network.memberNoun.value}s`,
   }));
 });
 const findings = steadyComputed(() => network.chosenFindings.value);

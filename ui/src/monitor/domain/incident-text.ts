@@ -6,7 +6,7 @@ const outcomeTexts: Readonly<Record<string, string>> = {
   open: 'still open',
   resolved: 'resolved',
   replaced: 'then another finding took over',
-  removed: 'then the node was removed',
+  removed: 'then removed from the network',
   withdrawn: 'then no longer watched',
   unknown: 'end not seen',
 };

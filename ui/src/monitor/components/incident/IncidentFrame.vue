@@ -1,12 +1,14 @@
 <script setup lang="ts">
 /** The frame of the pages of incidents and services: the way back, the heading, and the state of the request. */
 import { onMounted, useTemplateRef } from 'vue';
+import { useNetwork } from '../../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
 import { useMonitorPage } from '../../stores/page.ts';
 import IncidentLink from './IncidentLink.vue';
 
 /** A report has a large heading on a line of its own, and the slot `summary` below the heading. */
 defineProps<{ title: string; error: string | null; isLoading: boolean; isReport?: boolean }>();
+const { memberNoun: noun } = useNetwork();
 const page = usePage();
 const monitorPage = useMonitorPage();
 const heading = useTemplateRef<HTMLElement>('heading');
@@ -33,7 +35,7 @@ onMounted(() => {
       <p v-if="error !== null" role="alert" class="status">
         {{ error }}
         <a v-if="page.node !== null" :href="page.addressOf(page.node)" @click.exact.prevent="page.node = page.node"
-          >Show the machine</a
+          >Show the {{ noun }}</a
         >
       </p>
       <p v-else-if="isLoading" class="muted status">Loading ...</p>

@@ -5,6 +5,7 @@ import { printable } from '@starling/contract';
 import { describeSummarySpan, summarySentenceOf } from '@starling/monitor/api';
 import { formatCount } from '../../../domain/format.ts';
 import { hasWords } from '../../../domain/search-words.ts';
+import { useNetwork } from '../../../stores/network.ts';
 import { useMonitorPage } from '../../stores/page.ts';
 import { useSummary } from '../../stores/summary.ts';
 import IncidentFrame from './IncidentFrame.vue';
@@ -19,6 +20,7 @@ const usualSpans = {
   'last month': 'Month',
 };
 
+const { memberTitle } = useNetwork();
 const monitorPage = useMonitorPage();
 const words = computed(() => monitorPage.when ?? defaultSpan);
 const { summary, error } = useSummary(() => words.value);
@@ -85,7 +87,7 @@ const matching = computed(() =>
             type="search"
             class="field"
             aria-label="Filter incidents"
-            placeholder="Machine or cause"
+            :placeholder="`${memberTitle} or cause`"
           />
           <label><input v-model="hasOnlyIncidents" type="checkbox" /> Only incidents</label>
         </p>

@@ -2,13 +2,16 @@
 /** The entries of a summary in one list: incidents, changes, machines that came or went, and times without data. */
 import { formatLocalPeriod, printable } from '@starling/contract';
 import { describeMessageOf, type SummaryEntry, titleOfEntry } from '@starling/monitor/api';
+import { useNetwork } from '../../../stores/network.ts';
 import SeverityIcon from '../../../components/SeverityIcon.vue';
 import IncidentLink from './IncidentLink.vue';
 
 defineProps<{ entries: readonly SummaryEntry[] }>();
-const typeWords = { incident: '', note: 'Note', change: 'Change', machine: 'Machine', gap: 'No data' } as const;
+const { memberTitle } = useNetwork();
+const typeWords = { incident: '', note: 'Note', change: 'Change', gap: 'No data' } as const;
 const wordOf = ({ type, incident }: SummaryEntry): string =>
-  typeWords[type] || (incident?.severity === 'critical' ? 'Critical' : 'Warning');
+  (type === 'machine' ? memberTitle.value : typeWords[type]) ||
+  (incident?.severity === 'critical' ? 'Critical' : 'Warning');
 </script>
 
 <template>

@@ -32,7 +32,7 @@ const fieldsFor = (chosen: MuteScope): ReturnType<typeof proposeMute> => {
 const choices = computed(() =>
   (
     [
-      ['isOnAllMachines', 'On every machine'],
+      ['isOnAllMachines', `On every ${network.memberNoun.value}`],
       ['isWholeKind', `Every finding of the kind ${printable(props.cause.cause)}`],
       ['includesCritical', 'Also if it becomes critical'],
     ] as const

@@ -4,12 +4,14 @@ import { computed } from 'vue';
 import { type CheckInfo, type ChecksResponse, durationText } from '@starling/monitor/api';
 import { availabilityText, certificateText, isNamedAfterContainer } from '../../domain/check-rows.ts';
 import { formatSince, formatSpan } from '../../../domain/format.ts';
+import { useNetwork } from '../../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
 import CheckIcon from './CheckIcon.vue';
 import CheckStrip from './CheckStrip.vue';
 import MonthlyUptime from './MonthlyUptime.vue';
 
 const props = defineProps<{ check: CheckInfo; answer: ChecksResponse; error: string | null }>();
+const { memberNoun: noun } = useNetwork();
 const page = usePage();
 const nowMs = computed(() => Date.parse(props.answer.asOf.time));
 const periodSeconds = { day: 86_400, month: 30 * 86_400, year: 364 * 86_400 } as const;
@@ -58,7 +60,7 @@ const periods = computed(() => {
         </dd>
       </div>
     </dl>
-    <ul aria-label="The last day from each machine that probes">
+    <ul :aria-label="`The last day from each ${noun} that probes`">
       <li v-for="place in check.places" :key="place.node">
         <button type="button" class="link truncate" @click="page.node = place.node">
           {{ place.label === place.zone ? `${place.name} in ${place.zone}` : place.label }}
@@ -69,7 +71,7 @@ const periods = computed(() => {
         }}</span>
       </li>
     </ul>
-    <p v-if="check.omittedPlaces > 0" class="secondary">{{ check.omittedPlaces }} more machines are not listed.</p>
+    <p v-if="check.omittedPlaces > 0" class="secondary">{{ check.omittedPlaces }} more {{ noun }}s are not listed.</p>
     <MonthlyUptime v-if="check.history !== undefined" :name="check.name" />
   </section>
 </template>

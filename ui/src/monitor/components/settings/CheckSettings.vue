@@ -7,6 +7,7 @@ import { tryCheck } from '../../api/rest.ts';
 import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.ts';
 import { useAction } from '../../../stores/action.ts';
 import { useChecks } from '../../stores/checks.ts';
+import { useNetwork } from '../../../stores/network.ts';
 import { usePage } from '../../../stores/page.ts';
 import { useMonitorPage } from '../../stores/page.ts';
 import type { PolicyEditing } from '../../stores/policy.ts';
@@ -16,6 +17,7 @@ import ServiceLink from '../service/ServiceLink.vue';
 import CommandSteps from '../../../components/CommandSteps.vue';
 
 const props = defineProps<{ editing: PolicyEditing }>();
+const { memberNoun: noun } = useNetwork();
 const page = usePage();
 const monitorPage = useMonitorPage();
 const { answer, error } = useChecks();
@@ -86,7 +88,7 @@ watch([() => monitorPage.action, urlField], () => monitorPage.action === 'add-ch
   <section class="panel setting" aria-labelledby="checks-title" data-testid="check-settings">
     <h2 id="checks-title">Checks</h2>
     <p class="secondary">
-      A check requests a URL every minute, from up to three machines.
+      A check requests a URL every minute, from up to three {{ noun }}s.
       <template v-if="siteCount > 0"
         >Starling has found {{ siteCount }} {{ siteCount === 1 ? 'site' : 'sites' }} by itself.</template
       >

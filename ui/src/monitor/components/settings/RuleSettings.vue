@@ -51,7 +51,7 @@ watch(
 <template>
   <section v-if="all.length > 0" class="panel setting" aria-labelledby="rules-title" data-testid="rule-settings">
     <h2 id="rules-title">Thresholds</h2>
-    <p class="secondary">Each machine compares its own values with these rules. “Alert me” on a chart adds a rule.</p>
+    <p class="secondary">A rule fires when a value crosses its threshold. “Alert me” on a chart adds a rule.</p>
     <ul class="entries">
       <li v-for="rule in shown" :key="rule.name" :data-rule="rule.name">
         <span>

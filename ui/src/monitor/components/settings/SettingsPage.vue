@@ -28,7 +28,7 @@ import TestMessage from './TestMessage.vue';
 
 const maxMachines = 12;
 const network = useNetwork();
-const { memberTitle } = network;
+const { memberNoun: noun, memberTitle } = network;
 const page = usePage();
 const monitorPage = useMonitorPage();
 const editing = usePolicyEditing();
@@ -130,8 +130,9 @@ watch(
             and {{ formatCount(machines.length - maxMachines) }} more
           </li>
         </ul>
-        <h3 ref="addMachineHeading" tabindex="-1">Add a machine</h3>
-        <template v-if="installation !== null">
+        <h3 ref="addMachineHeading" tabindex="-1">Add a {{ noun === 'pod' ? 'pod' : 'machine' }}</h3>
+        <p v-if="noun === 'pod'">Raise the chart’s value <code>node.replicas</code> with <code>helm upgrade</code>.</p>
+        <template v-else-if="installation !== null">
           <label v-if="installation === 'host' || installation === 'compose'">
             Its name
             <input v-model.trim="newName" class="field" placeholder="web-2" autocapitalize="off" />
