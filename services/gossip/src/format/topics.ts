@@ -10,7 +10,7 @@ export interface TopicValue {
 }
 
 export interface TopicChanges {
-  /** The highest version in the whole record that the changes follow. */
+  /** The result of `baseOfTopics` for the whole record that the changes follow. */
   readonly base: number;
   readonly changes: readonly TopicValue[];
 }
@@ -21,24 +21,36 @@ export const topicChangesKind = 201;
 /** The values and the names of one origin together fit in one bundle, beside a sample. */
 export const topicLimits = { topics: 32, nameBytes: 64, valueBytes: 8_192, totalValueBytes: 12_288 } as const;
 
+/** The topics of a snapshot may follow a full list, in a second list that release 0.10.0 skips. */
+const maxFurtherTopics = 2;
+
 export function encodeTopics(topics: readonly TopicValue[]): Uint8Array {
-  return writeTopics(new Writer(), topics);
+  const writer = writeTopics(new Writer(), topics.slice(0, topicLimits.topics));
+  if (topics.length > topicLimits.topics) writeTopics(writer, topics.slice(topicLimits.topics));
+  return writer.finish();
 }
 
 export function encodeTopicChanges({ base, changes }: TopicChanges): Uint8Array {
-  return writeTopics(new Writer().varint(base), changes);
+  return writeTopics(new Writer().varint(base), changes).finish();
 }
 
 /** Returns null for invalid bytes. The values are views of the payload. */
 export function decodeTopics(payload: Uint8Array): TopicValue[] | null {
-  return readTopics(new Reader(payload));
+  const reader = new Reader(payload);
+  const topics = readTopics(reader, topicLimits.topics);
+  return topics?.length === topicLimits.topics ? [...topics, ...(readTopics(reader, maxFurtherTopics) ?? [])] : topics;
+}
+
+/** Returns the `base` of the changes that follow a whole record. Only the first list counts, which every release reads. */
+export function baseOfTopics(topics: readonly TopicValue[]): number {
+  return Math.max(0, ...topics.slice(0, topicLimits.topics).map(({ version }) => version));
 }
 
 /** Returns null for invalid bytes. The values are views of the payload. */
 export function decodeTopicChanges(payload: Uint8Array): TopicChanges | null {
   const reader = new Reader(payload);
   const base = reader.varint();
-  const changes = readTopics(reader);
+  const changes = readTopics(reader, topicLimits.topics);
   return changes && { base, changes };
 }
 
@@ -52,18 +64,18 @@ export function currentTopics(whole: Uint8Array | undefined, changes: Uint8Array
   const decoded = decodeTopicChanges(changes);
   if (decoded === null) return [];
   const { base, changes: changed } = decoded;
-  if (base !== Math.max(0, ...values.map(({ version }) => version))) return null;
+  if (base !== baseOfTopics(values)) return null;
   return [...changed, ...values.filter(({ topic }) => !changed.some((other) => other.topic === topic))];
 }
 
-function writeTopics(writer: Writer, topics: readonly TopicValue[]): Uint8Array {
+function writeTopics(writer: Writer, topics: readonly TopicValue[]): Writer {
   writer.varint(topics.length);
   for (const { topic, version, value } of topics) writer.text(topic).varint(version).blob(value);
-  return writer.finish();
+  return writer;
 }
 
-function readTopics(reader: Reader): TopicValue[] | null {
-  const topics = Array.from({ length: reader.varintUpTo(topicLimits.topics) }, () => ({
+function readTopics(reader: Reader, maxCount: number): TopicValue[] | null {
+  const topics = Array.from({ length: reader.varintUpTo(maxCount) }, () => ({
     topic: reader.text(topicLimits.nameBytes),
     version: reader.varint(),
     value: reader.blob(topicLimits.valueBytes),

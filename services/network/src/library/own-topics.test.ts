@@ -1,6 +1,7 @@
 import {
   currentTopics,
   decodeTopics,
+  encodeTopics,
   limits,
   snapshotLimits,
   submissionLimits,
@@ -148,7 +149,7 @@ it('an empty value frees the place of its topic, and stays in the record until t
   expect(sizes).toEqual(['lasting:1', ...Array.from({ length: 31 }, (_, index) => `job-${69 + index}:0`)]);
 });
 
-it('a snapshot takes the room that the values leave, and yields to them up to their last topic and byte', () => {
+it('a snapshot takes the room that the values leave, and yields to them up to their last byte', () => {
   const { topics, records, send } = openTopics();
   expect(topics.snapshotRoomBytes).toBe(snapshotLimits.bytes);
   const countsOfTopics = Array.from({ length: topicLimits.topics }, (_, index) => {
@@ -160,5 +161,24 @@ it('a snapshot takes the room that the values leave, and yields to them up to th
     expect(send()).toBeLessThan(limits.maxBundleBytes - 256);
     return decodeTopics(records.get(topicsKind)!)?.length;
   });
-  expect([countsOfTopics[0], ...countsOfTopics.slice(-2), topics.snapshotRoomBytes]).toEqual([3, 32, 32, 0]);
+  expect([countsOfTopics[0], countsOfTopics.at(-1)]).toEqual([3, 33]);
+  expect(topics.snapshotRoomBytes).toBeGreaterThan(1_000);
+});
+
+it('a program with 32 topics has a whole snapshot, and a reader of only 32 topics follows all its values', () => {
+  const { topics, records, send } = openTopics();
+  topics.setSnapshot(Uint8Array.of(1));
+  for (let index = 0; index < topicLimits.topics; index++) topics.set(`t${index}`, Uint8Array.of(1));
+  for (const step of [2, 3]) {
+    topics.setSnapshot(new Uint8Array(snapshotLimits.bytes).fill(step));
+    send();
+    topics.set('t0', Uint8Array.of(step));
+    send();
+    const [whole, changes] = [records.get(topicsKind)!, records.get(topicChangesKind)];
+    const sizes = currentTopics(whole, changes)?.flatMap(({ value }) => (value[0] === step ? value.length : []));
+    expect(sizes).toEqual([1, 8_192, snapshotLimits.bytes - 8_192]);
+    const firstList = encodeTopics(decodeTopics(whole)!.slice(0, topicLimits.topics));
+    expect(whole.subarray(0, firstList.length)).toEqual(firstList);
+    expect(currentTopics(firstList, changes)?.map(({ value }) => value[0])).toEqual([step, ...Array(31).fill(1)]);
+  }
 });

@@ -4,6 +4,7 @@
  * as many bytes as it adds. The first values of a program go into the whole record, so that its changes never repeat them.
  */
 import {
+  baseOfTopics,
   encodeTopicChanges,
   encodeTopics,
   encodeUtf8,
@@ -29,7 +30,7 @@ export class OwnTopics implements Source {
   readonly #changes = new Map<string, TopicValue>();
   #version = 0;
   #sentVersion = 0;
-  /** The highest version in the last whole record; 0 if the next record must be whole. */
+  /** The base of the last whole record; 0 if the next record must be whole. */
   #baseVersion = 0;
   /** The bytes of the changes that were sent more than once since the last whole record. */
   #repeatedBytes = 0;
@@ -78,7 +79,7 @@ export class OwnTopics implements Source {
   #store(topic: string, value: Uint8Array): void {
     if (this.#values.has(topic)) this.#hasChangedValue = true;
     else if (value.length === 0) return;
-    else this.#makeRoom();
+    else if (!snapshotTopics.includes(topic)) this.#makeRoom();
     if (!this.#hasChangedValue) this.#baseVersion = 0;
     // The program may reuse its buffer.
     const changed = { topic, version: ++this.#version, value: Uint8Array.from(value) };
@@ -111,9 +112,12 @@ export class OwnTopics implements Source {
   #takeWhole(): Input {
     this.#changes.clear();
     this.#repeatedBytes = 0;
-    this.#sentVersion = this.#baseVersion = this.#version;
+    // The program's values come first, because release 0.10.0 reads only 32 topics.
+    const values = [...this.#ownValues(), ...snapshotTopics.flatMap((topic) => this.#values.get(topic) ?? [])];
+    this.#sentVersion = this.#version;
+    this.#baseVersion = baseOfTopics(values);
     const records = [
-      { kind: topicsKind, payload: encodeTopics([...this.#values.values()]) },
+      { kind: topicsKind, payload: encodeTopics(values) },
       { kind: topicChangesKind, payload: encodeTopicChanges({ base: this.#baseVersion, changes: [] }) },
     ];
     return { type: 'values-submitted', records };
@@ -121,8 +125,9 @@ export class OwnTopics implements Source {
 
   /** An empty value stays in the record until its place is needed, since it tells readers of the deletion (PROTOCOL 4.28). */
   #makeRoom(): void {
-    if (this.#values.size < topicLimits.topics) return;
-    const empty = [...this.#values.values()].filter(({ value }) => value.length === 0);
+    const own = this.#ownValues();
+    if (own.length < topicLimits.topics) return;
+    const empty = own.filter(({ value }) => value.length === 0);
     const [oldest] = empty.sort((a, b) => a.version - b.version);
     if (oldest !== undefined) this.#values.delete(oldest.topic);
   }
@@ -143,12 +148,11 @@ export class OwnTopics implements Source {
 }
 
 function snapshotRoomBeside(own: readonly Omit<TopicValue, 'version'>[]): number {
-  const freePlaces = topicLimits.topics - own.filter(({ value }) => value.length > 0).length;
   const usedBytes = [...own, ...snapshotTopics.map((topic) => ({ topic, value: new Uint8Array() }))].reduce(
     (sum, { topic, value }) => sum + encodeUtf8(topic).length + value.length + topicOverheadBytes,
     0,
   );
-  return Math.max(0, Math.min(snapshotLimits.bytes, freePlaces * topicLimits.valueBytes, recordBytes - usedBytes));
+  return Math.min(snapshotLimits.bytes, recordBytes - usedBytes);
 }
 
 function bytesOf(values: readonly TopicValue[]): number {

@@ -14,9 +14,11 @@ import {
   type SnapshotHeader,
   type SnapshotMetric,
   snapshotOfTopics,
+  snapshotTopics,
   type StoredBundle,
   topicChangesKind,
   topicsKind,
+  type TopicValue,
 } from '@starling/gossip';
 import { zlibCompression } from '@starling/network';
 
@@ -48,6 +50,8 @@ interface Entry {
   readonly previous: ReceivedSnapshot | undefined;
   /** The `readAtMs` of the newest snapshot on the origin's clock, which tells a repetition from a new snapshot. */
   readonly stamp: number;
+  /** The version of the newest snapshot's first topic. */
+  readonly version: number;
 }
 
 /** The time in which a member reads its metrics, and the snapshot reaches every node. */
@@ -90,7 +94,8 @@ export class ReceivedSnapshots {
     if (snapshot === null || newer === undefined) return;
     const { readAtMs: stamp, validMs, isLast, omitted, unread, body } = snapshot;
     const { incarnation, timeMs } = newer.bundle;
-    if (known?.stamp === stamp && known.newest.isLast === isLast) return;
+    const version = versionOfSnapshot(topics ?? []);
+    if (known !== undefined && !isNews(known, { incarnation, version, stamp, isLast })) return;
     const readAtMs = newer.createdAtMs - Math.max(0, timeMs - stamp);
     const newest: ReceivedSnapshot = {
       origin,
@@ -104,7 +109,7 @@ export class ReceivedSnapshots {
       metrics: () => decodeSnapshotMetrics(body, zlibCompression) ?? [],
     };
     this.#departed.delete(origin);
-    this.#entries.set(origin, { newest, previous: known?.newest, stamp });
+    this.#entries.set(origin, { newest, previous: known?.newest, stamp, version });
     for (const listener of this.#listeners) listener(newest);
   }
 
@@ -133,4 +138,17 @@ export class ReceivedSnapshots {
   #memberOf(id: NodeId): SnapshotMember | null {
     return this.#sources.memberOf(id) ?? this.#departed.get(id) ?? null;
   }
+}
+
+function versionOfSnapshot(topics: readonly TopicValue[]): number {
+  return topics.find(({ topic }) => topic === snapshotTopics[0])?.version ?? 0;
+}
+
+/** Two whole records with a second list can have the same base, so a node that has missed one may see an older snapshot. */
+function isNews(
+  known: Entry,
+  seen: Pick<Entry, 'stamp' | 'version'> & Pick<ReceivedSnapshot, 'incarnation' | 'isLast'>,
+): boolean {
+  if (seen.incarnation === known.newest.incarnation && seen.version < known.version) return false;
+  return seen.stamp !== known.stamp || seen.isLast !== known.newest.isLast;
 }
