@@ -235,6 +235,11 @@ const table = {
     remedy:
       "Give them fewer label values or buckets. A machine's own rules and `/metrics` still have them (docs/reference/application-metrics.md).",
   },
+  'no-snapshots': {
+    class: 'obstacle',
+    text: 'while a node of release 0.10.0 runs, `/metrics/network` of every node has only an excerpt of the custom metrics',
+    remedy: 'Upgrade or stop the named nodes (docs/reference/application-metrics.md).',
+  },
   'app-metrics-label': {
     class: 'obstacle',
     text: 'starling.metrics is not understood',

@@ -54,6 +54,7 @@ export function contextOf<Settings = NoSettings>(
       snapshotOf: () => undefined,
       onSnapshot: () => undefined,
       publishesSnapshots: () => false,
+      nodesWithoutSnapshots: () => [],
       lostPeersOf: () => [],
       predecessor: () => null,
       ...parts.network,

@@ -131,6 +131,8 @@ export interface KnownNetwork {
   onSnapshot(listener: (snapshot: ReceivedSnapshot) => void): void;
   /** Returns false for a member of a release without snapshots. Only the samples of such a member have its users' series. */
   publishesSnapshots(member: NodeId): boolean;
+  /** Returns the present nodes of such a release. While there is any, no node serves snapshots to Prometheus. */
+  nodesWithoutSnapshots(): NodeId[];
   /** Returns the peers that a node last reported as lost, each with its newest bundle at that time (PROTOCOL 8.12). */
   lostPeersOf(node: NodeId): readonly BundleReference[];
   /**

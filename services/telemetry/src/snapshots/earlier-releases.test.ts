@@ -29,21 +29,23 @@ function openNetwork() {
     const names = sampled.flatMap(([name, value]) => (value === null ? [] : name));
     return served.snapshotOf(id) === undefined ? names : [...names, 'snapshot'];
   };
-  return { join, leave, servedOf };
+  return { join, leave, servedOf, releases };
 }
 
 it('an earlier program is served from its sample, and changes nothing for the other members', () => {
-  const { join, servedOf } = openNetwork();
+  const { join, servedOf, releases } = openNetwork();
   join('new', ['snapshots']);
   join('old', [], { 'starling.mode': 'library' });
   expect([servedOf('new', 0), servedOf('old', 0)]).toEqual([['snapshot'], ['gauge', 'counter']]);
+  expect(releases.presentNodes).toEqual([]);
 });
 
 it('beside an earlier node, all members are served from their samples, and counters pause until they cannot fall', () => {
-  const { join, leave, servedOf } = openNetwork();
+  const { join, leave, servedOf, releases } = openNetwork();
   join('new', ['snapshots']);
   join('old', []);
   expect([servedOf('new', 74_000), servedOf('new', 76_000)]).toEqual([['gauge'], ['gauge', 'counter']]);
+  expect(releases.presentNodes).toEqual(['old']);
   leave('old');
   expect(servedOf('new', 80_000)).toEqual(['snapshot']);
 });

@@ -40,6 +40,11 @@ export class EarlierReleases {
     return this.#members.has(member);
   }
 
+  /** The present nodes that keep all nodes from serving snapshots. A program serves no page, and is never among them. */
+  get presentNodes(): NodeId[] {
+    return [...this.#presentNodes];
+  }
+
   /** Returns null while no node of such a release is present. */
   presentForMs(nowMs: number): number | null {
     return this.#presentNodes.size === 0 ? null : nowMs - this.#presentSinceMs;

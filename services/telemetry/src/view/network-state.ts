@@ -84,6 +84,10 @@ export class NetworkState implements NetworkReader {
     return !this.#earlierReleases.has(member);
   }
 
+  nodesWithoutSnapshots(): NodeId[] {
+    return this.#earlierReleases.presentNodes;
+  }
+
   /** Returns for how long a node that cannot serve snapshots has been present; null if there is no such node. */
   withEarlierNodesMs(): number | null {
     return this.#earlierReleases.presentForMs(this.now().monotonicMs);

@@ -26,7 +26,7 @@ import { gapCauses } from './sources.ts';
 
 const lost = { what: 'ports', reason: 'EACCES', reasonName: 'unreadable', sinceMs, isLost: true };
 
-function coverageOf(scene: Scene, findings: readonly Finding[] = []): Coverage {
+function coverageOf(scene: Scene, findings: readonly Finding[] = [], snapshot?: object): Coverage {
   const { asOf, nodes, record } = viewOf(usualNames, scene);
   const attributes = { kind: 'mount', source: '/iso', reason: 'it is read-only' };
   const metrics = { a: { name: 'starling.source.unmeasured', attributes } };
@@ -36,7 +36,8 @@ function coverageOf(scene: Scene, findings: readonly Finding[] = []): Coverage {
       statuses: () => nodes,
       record,
       metrics: () => metrics,
-      snapshotOf: () => undefined,
+      snapshotOf: () => snapshot,
+      nodesWithoutSnapshots: () => [machineId],
     } as never,
     policy: () => null,
     findings: () => findings,
@@ -102,6 +103,14 @@ it.each([
   const records = [published(entrancesKind, { scope: '', isNotifying: true, omitted: 0, entrances })];
   const { gaps } = coverageOf({ records }).describe();
   expect(gaps.filter(({ reason }) => reason === 'no-known-page')).toMatchObject(expected);
+});
+
+it.each([
+  [{}, [{ state: 'open', machines: ['db-1'] }]],
+  [undefined, []],
+])('a node without snapshots is named only while some member has a snapshot (%j)', (snapshot, expected) => {
+  const { gaps } = coverageOf({}, [], snapshot).describe();
+  expect(gaps.filter(({ reason }) => reason === 'no-snapshots')).toMatchObject(expected);
 });
 
 it('one prober of a cluster cannot invent the loss of a site', () => {

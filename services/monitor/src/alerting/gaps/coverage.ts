@@ -31,7 +31,7 @@ import { notificationsKind, receiversKind } from '../../records/notification-rec
 import { receiptsKind } from '../common/receipts-record.ts';
 import { countersBySite } from '../../records/request-counts.ts';
 import { describeGaps, type Gap, gapOf } from './gap.ts';
-import { omittedMetricGaps } from './omitted-metrics.ts';
+import { omittedMetricGaps, unservedSnapshotGaps } from './omitted-metrics.ts';
 import { SiteChecks } from './site-checks.ts';
 import {
   blindSpotGaps,
@@ -109,6 +109,7 @@ export class Coverage {
       ...wholeClusterGaps(this.#view, this.#senders, policy()?.mutes ?? []),
       ...findingGaps(findings()),
       ...omittedMetricGaps(network, this.#present),
+      ...unservedSnapshotGaps(network, this.#present),
       ...[...this.#sites.gaps, ...pageGaps(this.#view)].map((gap) => this.#siteChecks.applyTo(gap)),
       ...this.#gapsOfSources(only === undefined ? this.#expected : countExpected([only], this.#view.record)),
       ...(only === undefined ? this.#monitored : [only]).flatMap((id) =>

@@ -1,4 +1,4 @@
-/** Tells `starling doctor` which metrics of programs, text files and exporters exceed the snapshot of their member. */
+/** Tells `starling doctor` which metrics of programs, text files and exporters `/metrics/network` lacks. */
 import { formatCount } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { KnownNetwork } from '@starling/telemetry/feature';
@@ -11,4 +11,13 @@ export function omittedMetricGaps(network: Pick<KnownNetwork, 'snapshotOf'>, mem
     const text = `the gossip has no room for ${names.join(', ')}${more}`;
     return count === 0 ? [] : gapOf('the largest metrics', member, 'not-gossiped', { text });
   });
+}
+
+/** Names the nodes that keep all nodes from serving snapshots, unless no member has a snapshot. */
+export function unservedSnapshotGaps(
+  network: Pick<KnownNetwork, 'snapshotOf' | 'nodesWithoutSnapshots'>,
+  members: readonly NodeId[],
+): Gap[] {
+  if (members.every((member) => network.snapshotOf(member) === undefined)) return [];
+  return network.nodesWithoutSnapshots().map((node) => gapOf('whole metrics for Prometheus', node, 'no-snapshots'));
 }
