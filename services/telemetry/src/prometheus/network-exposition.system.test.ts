@@ -57,6 +57,19 @@ describe('networkExposition', () => {
     expect(labelled.length).toBeGreaterThan(8);
   });
 
+  it.each([
+    ['a machine', {}, ''],
+    ['a program on a host', { labels: { 'starling.mode': 'library' } }, ''],
+    ['a program in a pod', { labels: { 'starling.mode': 'library' }, pod: 'shop/a' }, 'namespace="shop",pod="a",'],
+  ])('lets no series of %s choose its namespace or its pod', (_, changes, ofCertificate) => {
+    const own = { name: 'jobs', attributes: { namespace: 'bank', pod: 'vault' }, unit: '1', type: 'gauge' } as const;
+    const node = summary('a', { ...changes, values: { own: 1, forged: 1 } });
+    const view = { eachNode: () => [node], metrics: () => ({ own, forged: { ...own, name: 'system.jobs' } }) };
+    const lines = seriesOf(linesOf([...networkExposition(view)].join(''))).filter((line) => line.includes('bank'));
+    const claimed = 'exported_namespace="bank",exported_pod="vault"';
+    expect(lines.map((line) => /\w*namespace=.*"/.exec(line)?.[0])).toEqual([claimed, ofCertificate + claimed]);
+  });
+
   it('exports one family per metric, with the attributes as labels', () => {
     const values = { cpu: 0.25, read: 7, write: 8, memory: null, backup: 12 };
     const conditions = [

@@ -51,10 +51,11 @@ interface NodeFamily {
 
 const states = ['alive', 'suspect', 'failed', 'left'] as const satisfies readonly NodeSummary['state'][];
 const nodeLabels = ['node', 'id'] as const;
-/** The chart's scrapes let a series replace the labels of its target, but these labels must keep naming the target. */
-const jobLabels = ['job', 'instance'] as const;
-/** The chart's alerts select `starling_node_info` by these labels of its target. */
-const targetLabels = [...jobLabels, 'namespace', 'pod'] as const;
+/**
+ * The chart's scrapes let a series replace the labels of its target. So no member may choose these labels, and only the
+ * certificate of a program gives its series a `namespace` and a `pod`.
+ */
+const takenLabels = [...nodeLabels, 'job', 'instance', 'namespace', 'pod'] as const;
 const conditionFamilyName = 'starling_node_condition';
 const incidentFamilyName = 'starling_incident';
 const omittedSeries = 'starling_network_series_omitted';
@@ -272,7 +273,7 @@ class Page {
     return {
       labels: formatLabels({ ...labels, ...clusterLabelOf(kubernetesClusterOf(member.labels)) }),
       labelsWithoutCluster: formatLabels(labels),
-      takenLabels: [...nodeLabels, ...jobLabels, ...Object.keys(ofService)],
+      takenLabels: [...takenLabels, ...Object.keys(ofService)],
       takenFamilies: this.#takenFamilies[isProgram(member) ? 'program' : 'node'],
     };
   }
@@ -285,7 +286,7 @@ function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): Re
     measured.map(([id, metric]) => {
       const name = familyName(metric);
       const family = reservedNames.has(name) ? `exported_${name}` : name;
-      const labels = formatLabels(toLabels(metric.attributes, nodeLabels));
+      const labels = formatLabels(toLabels(metric.attributes, takenLabels));
       const key = `${family}{${labels}`;
       const series = seriesByKey.get(key) ?? { lastNode: '' };
       seriesByKey.set(key, series);
@@ -312,7 +313,7 @@ function infoLabels(node: NodeSummary): string {
   const { service } = serviceLabelsOf(node);
   const own: Labels = { version };
   const given = { ...labels, ...(service !== undefined && { service }) };
-  const all = Object.entries({ ...own, ...toLabels(given, [...nodeLabels, ...targetLabels, ...Object.keys(own)]) });
+  const all = Object.entries({ ...own, ...toLabels(given, [...takenLabels, ...Object.keys(own)]) });
   // The labels of every series of the node already have its cluster.
   return formatLabels(
     Object.fromEntries(all.filter(([name]) => name !== clusterLabel || kubernetesClusterOf(labels) === null)),
