@@ -97,7 +97,7 @@ export class Families {
   /** The number of series, including the series beyond the limit. */
   count = 0;
   readonly #texts = new Texts();
-  #families = new Map<string, Family>();
+  readonly #families = new Map<string, Family>();
   readonly #maxSeries: number;
 
   constructor(maxSeries: number) {
@@ -120,37 +120,45 @@ export class Families {
     if (++this.count <= this.#maxSeries) family.add(line);
   }
 
-  /** Yields the text of the page. The families that were opened first keep their series if the page is full. */
+  /**
+   * Yields the text of the page. The families that were opened first keep their series if the page is full.
+   *
+   * One source may have the histogram `x`, and another source the gauge `x_count`. A strict parser rejects a page with the line
+   * TYPE for both. So the gauge's series follow the histogram's series without that line, and keep their names.
+   */
   *text(): Generator<string> {
-    yield* this.#dissolveContested();
+    const owners = yield* this.#assignNames();
+    const ownerOf = (family: Family): Family => owners.get(family.name) ?? family;
     let left = this.#maxSeries;
-    for (const family of this.#families.values()) {
-      yield header(family.name, family.type, family.help ?? defaultHelp);
-      for (const line of family.lines().take(left)) yield formatLine(family.name, line);
-      left = Math.max(0, left - family.size);
+    for (const [owner, families] of Map.groupBy(this.#families.values(), ownerOf)) {
+      yield header(owner.name, owner.type, owner.help ?? defaultHelp);
+      for (const family of new Set([owner, ...families])) {
+        for (const line of family.lines().take(left)) yield formatLine(family.name, line);
+        left = Math.max(0, left - family.size);
+      }
     }
   }
 
   /**
-   * Dissolves a histogram or summary into untyped series if another family uses one of its names, as when one source has the
-   * summary `x` and another source the gauge `x_count`. A strict parser would otherwise reject the whole page. Yields empty
-   * pieces, so that the caller can return to the event loop.
+   * Returns the histogram or summary that owns each of its names. If two such families need one name, the smaller family is
+   * dissolved into untyped series. Yields empty pieces, so that the caller can return to the event loop.
    */
-  *#dissolveContested(): Generator<string> {
-    const namesOf = (family: Family): string[] =>
-      isDistribution(family) ? partSuffixes.map((suffix) => family.name + suffix) : [family.name];
-    const claims = Map.groupBy(this.#families.values().flatMap(namesOf), (name) => name);
-    const before = this.#families;
-    this.#families = new Map();
-    for (const [key, family] of before) {
-      const isContested = isDistribution(family) && namesOf(family).some((name) => claims.get(name)?.length !== 1);
-      if (!isContested && !this.#families.has(key)) this.#families.set(key, family);
-      else
-        for (const { suffix = '', ...line } of family.lines()) {
-          this.open({ name: family.name + suffix, type: 'untyped', help: family.help }).add(line);
-          yield '';
-        }
+  *#assignNames(): Generator<string, ReadonlyMap<string, Family>> {
+    const owners = new Map<string, Family>();
+    const distributions = [...this.#families].filter(([, family]) => isDistribution(family));
+    for (const [key, family] of distributions.sort(([, a], [, b]) => b.size - a.size)) {
+      const names = partSuffixes.map((suffix) => family.name + suffix);
+      if (!names.some((name) => owners.has(name))) {
+        for (const name of names) owners.set(name, family);
+        continue;
+      }
+      this.#families.delete(key);
+      for (const { suffix = '', ...line } of family.lines()) {
+        this.open({ name: family.name + suffix, type: 'untyped', help: family.help }).add(line);
+        yield '';
+      }
     }
+    return owners;
   }
 }
 

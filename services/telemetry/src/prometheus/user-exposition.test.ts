@@ -39,9 +39,18 @@ it('the types of OpenMetrics and quoted names get the forms of the text format',
 it('a family of several files is served once, and without a type if the files disagree', () => {
   const first = '# TYPE a gauge\na{i="1"} 1\n# TYPE s summary\ns_sum 1\ns_count 2\n# TYPE b gauge\nb{i="1"} 1\n';
   expect(pageOf(first, '# TYPE a counter\na{i="2"} 2\ns_count{i="2"} 3\n# TYPE b gauge\nb{i="2"} 2\n')).toBe(
-    '# TYPE a untyped\na{i="1"} 1\na{i="2"} 2\n# TYPE s_sum untyped\ns_sum 1\n' +
-      '# TYPE s_count untyped\ns_count 2\ns_count{i="2"} 3\n# TYPE b gauge\nb{i="1"} 1\nb{i="2"} 2\n',
+    '# TYPE a untyped\na{i="1"} 1\na{i="2"} 2\n# TYPE s summary\ns_sum 1\n' +
+      's_count 2\ns_count{i="2"} 3\n# TYPE b gauge\nb{i="1"} 1\nb{i="2"} 2\n',
   );
+});
+
+it.each([
+  ['a gauge x_count', '# TYPE x_count gauge\nx_count{i="2"} 3\n', 'x_count{i="2"} 3\n'],
+  ['a gauge x', '# TYPE x gauge\nx{i="2"} 3\n', 'x{i="2"} 3\n'],
+  ['a smaller summary x', '# TYPE x summary\nx_sum{i="2"} 3\n', 'x_sum{i="2"} 3\n'],
+])('the histogram x keeps its type beside %s, whose series keep their names', (_, other, series) => {
+  const histogram = '# TYPE x histogram\nx_bucket{le="+Inf"} 2\nx_sum 3.5\nx_count 2\n';
+  expect([pageOf(other, histogram), pageOf(histogram, other)]).toEqual([histogram + series, histogram + series]);
 });
 
 it('no file can pose as a family of the node or of Prometheus', () => {
