@@ -69,6 +69,8 @@ const formOfSample = 'the line must be a name, optional labels in braces, and a 
 export class PrometheusParser {
   /** True after the line `# EOF`. */
   isOpenMetrics = false;
+  /** The names of the selected families that lack series, because of an invalid line or because the text has broken off. */
+  readonly cutFamilies = new Set<string>();
   readonly #isSelected: (name: string) => boolean;
   readonly #types = new Map<string, DeclaredType>();
   readonly #helps = new Map<string, string>();
@@ -76,6 +78,10 @@ export class PrometheusParser {
   /** The family of the previous series, which the next series mostly shares. */
   #family: PrometheusFamily | undefined;
   readonly #declaredUntyped = new Set<string>();
+  /** The name of the family of the previous series, even if that series is not selected. */
+  #openFamily = '';
+  /** For each selected family, whether its series stand at several places, as when a script loops over its disks. */
+  readonly #isScattered = new Map<string, boolean>();
   /** The start of a line whose end has not arrived, with one character for each byte. */
   #rest = '';
   #endsWithCarriageReturn = false;
@@ -104,8 +110,15 @@ export class PrometheusParser {
   /** `isComplete`: the text is known to be whole. Otherwise a last value may be the start of a longer one. */
   end(isComplete: boolean): ParsedLine {
     const result = this.#takeLine();
-    const reason = 'the last line has no line feed, so it may be incomplete';
-    return result === null || isComplete ? result : { line: result.line, reason };
+    if (result === null || isComplete) return result;
+    this.breakOff();
+    return { line: result.line, reason: 'the last line has no line feed, so it may be incomplete' };
+  }
+
+  /** Call it if the rest of the text is not parsed. That rest may continue the last family and each scattered family. */
+  breakOff(): void {
+    for (const [name, isScattered] of this.#isScattered)
+      if (isScattered || name === this.#openFamily) this.cutFamilies.add(name);
   }
 
   #takeLine(): ParsedLine {
@@ -120,26 +133,34 @@ export class PrometheusParser {
   #parseLine(bytes: Buffer): Omit<PrometheusSeries, 'line'> | string | null {
     // `trim` also removes a byte order mark.
     const text = bytes.toString().trim();
-    const isCut = bytes.length > maxLineLength;
     if (text.startsWith('#')) return this.#parseComment(text);
-    if (text === '' && !isCut) return null;
+    if (text === '' && bytes.length <= maxLineLength) return null;
     // UTF-16 without its mark is valid UTF-8 with zero bytes.
     if (text.slice(0, 2).includes('\0')) return notUtf8;
     const [start, plainName, quotedName] = sampleStart.exec(text) ?? [];
     if (start === undefined) return 'the line does not start with the name of a metric';
     const given = plainName ?? unescape(quotedName ?? '');
     const declared = declarationOf(given, this.#types);
-    if (!this.#isSelected(given) && !this.#isSelected(declared.name)) return null;
-    if (isCut) return `the line is longer than ${maxLineLength} bytes`;
-    if (!isUtf8(bytes)) return notUtf8;
-    const sample = parseSample(text.slice(start.length), plainName === undefined);
-    if (typeof sample === 'string') return sample;
-    const name = copyOf(given);
-    if (declared.type === 'untyped' && this.#types.size < maxFamilies) this.#types.set(name, 'untyped');
-    return this.#seriesOf(name, declared, sample);
+    const familyName = familyNameOf(given, declared);
+    const isSelected = this.#isSelected(given) || this.#isSelected(declared.name);
+    // A line that ends within its name may belong to the open family.
+    if (start !== text) this.#enterFamily(familyName, isSelected);
+    if (!isSelected) return null;
+    const sample = errorOfBytes(bytes) ?? parseSample(text.slice(start.length), plainName === undefined);
+    const series = typeof sample === 'string' ? sample : this.#seriesOf(copyOf(given), declared, sample);
+    if (typeof series === 'string') this.cutFamilies.add(copyOf(familyName));
+    return series;
+  }
+
+  #enterFamily(name: string, isSelected: boolean): void {
+    if (name === this.#openFamily) return;
+    this.#openFamily = name;
+    const isKnown = this.#isScattered.has(name);
+    if (isKnown || (isSelected && this.#isScattered.size < maxFamilies)) this.#isScattered.set(copyOf(name), isKnown);
   }
 
   #seriesOf(name: string, declared: Declaration, sample: Sample): Omit<PrometheusSeries, 'line'> | string {
+    if (declared.type === 'untyped' && this.#types.size < maxFamilies) this.#types.set(name, 'untyped');
     const detail = this.#isCreationTime(name, sample.value) ? 'creation' : detailOf(name, declared);
     const label = detail === 'bucket' ? 'le' : detail === 'quantile' ? 'quantile' : null;
     if (label !== null && parseValue(sample.labels[label] ?? '') === undefined)
@@ -152,10 +173,10 @@ export class PrometheusParser {
     return { name, type, family, ...sample, ...(detail && { detail }), ...(isUntyped && { isUntyped }) };
   }
 
-  /** Version 0.0.4 has families only for histograms and summaries, and lacks the types of OpenMetrics. */
+  /** Version 0.0.4 lacks the types of OpenMetrics. */
   #familyOf(seriesName: string, declared: Declaration): PrometheusFamily {
     const type = types.find((known) => known === declared.type) ?? 'gauge';
-    const name = type === 'histogram' || type === 'summary' ? declared.name : seriesName;
+    const name = familyNameOf(seriesName, declared);
     if (this.#family?.name !== name || this.#family.type !== type)
       this.#family = { name: copyOf(name), type, help: this.#helps.get(declared.name) };
     return this.#family;
@@ -218,6 +239,11 @@ function unescape(text: string): string {
   return text.replace(/\\(["\\n])/g, (_, escaped: string) => (escaped === 'n' ? '\n' : escaped));
 }
 
+function errorOfBytes(line: Buffer): string | undefined {
+  if (line.length > maxLineLength) return `the line is longer than ${maxLineLength} bytes`;
+  return isUtf8(line) ? undefined : notUtf8;
+}
+
 type Sample = Pick<PrometheusSeries, 'labels' | 'value' | 'timestamp'>;
 
 /** Parses what follows the name. `isInBraces`: the name was the first item in the braces. */
@@ -274,6 +300,11 @@ function declarationOf(name: string, declaredTypes: ReadonlyMap<string, Declared
   const parentType = declaredTypes.get(parent);
   const isPart = parentType !== undefined && typesBySuffix.get(name.slice(suffixStart))?.includes(parentType) === true;
   return isPart ? { name: parent, type: parentType } : { name, type: declaredTypes.get(name) ?? 'untyped' };
+}
+
+/** Version 0.0.4 has families of several names only for histograms and summaries. */
+function familyNameOf(seriesName: string, { name, type }: Declaration): string {
+  return type === 'histogram' || type === 'summary' ? name : seriesName;
 }
 
 function detailOf(name: string, declared: Declaration): PrometheusSeries['detail'] {

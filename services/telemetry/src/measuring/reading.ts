@@ -23,8 +23,10 @@ export type Rank = 'machine' | 'user' | 'detail' | 'job' | 'local' | 'applicatio
 export interface RankedReading extends Reading {
   /** By default `machine`. */
   readonly rank?: Rank;
-  /** The series of a text file or exporter as it was read, for the node's own `/metrics`. */
+  /** The series of a text file or exporter as it was read, for Prometheus. A series of a cut metric has none. */
   readonly original?: OriginalSeries | undefined;
+  /** True if the source may have further series of this metric, which could not be read. */
+  readonly isCut?: boolean;
   /** True if a sample cannot hold the value, such as an infinity. Only the snapshot then has the series. */
   readonly exceedsSample?: boolean;
 }

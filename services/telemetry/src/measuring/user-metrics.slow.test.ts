@@ -100,6 +100,15 @@ describe('text files', () => {
     );
   });
 
+  it.each(['', '1 1e30'])('with the invalid value "%s" give the rest of its metric only to rules', async (value) => {
+    machine.write('a.prom', `a{i="1"} 1\na{i="2"} ${value}\nb 2\n`);
+    const readings = (await open().readSlow()).filter(({ rank }) => rank === 'user');
+    expect(readings.map(({ value, original, isCut }) => [value, original?.name, isCut])).toEqual([
+      [1, undefined, true],
+      [2, 'b', undefined],
+    ]);
+  });
+
   it('give a new value although their size and their time stay the same', async () => {
     const files = open();
     for (const value of [1, 1, 2]) {

@@ -279,6 +279,7 @@ function readSeries(
   const { kind, name, parent } = source;
   const series = new Map<string, Measurement>();
   const sources = [{ kind, name }, ...(parent === undefined ? [] : [parent])].map(sourceId);
+  const cut = new Set([...text.cut, ...familiesWithoutDate(text)]);
   let firstError: string | undefined;
   for (const given of newestSamplesOf(text)) {
     const { one, formerAttributes } = labelByExporter(given, source);
@@ -302,7 +303,7 @@ function readSeries(
       isUntyped: one.isUntyped,
       sources,
       formerAttributes,
-      original,
+      ...(cut.has(one.family.name) ? { isCut: true } : { original }),
     });
     owners.set(id, name);
     counts.read += 1;
@@ -394,14 +395,20 @@ function rankOf(series: PrometheusSeries): Rank {
   return Object.values<string>(jobMetrics).includes(name) ? 'job' : 'user';
 }
 
-function errorOfSeries(
-  { name, timestampMs = 0 }: OriginalSeries,
-  owner: string | undefined,
-  source: string,
-): string | null {
+function errorOfSeries(series: OriginalSeries, owner: string | undefined, source: string): string | null {
+  const { name } = series;
   if (reservedName.test(name)) return `the name ${name} is reserved for metrics of the machine`;
   if (owner !== undefined) return owner === source ? 'the series appears twice' : `the series is also in ${owner}`;
-  return Math.abs(timestampMs) > maxTimeMs ? 'the timestamp after the value is no date' : null;
+  return lacksDate(series) ? 'the timestamp after the value is no date' : null;
+}
+
+function lacksDate({ timestampMs = 0 }: OriginalSeries): boolean {
+  return Math.abs(timestampMs) > maxTimeMs;
+}
+
+/** Only the end of a text gives the unit of its timestamps, so the parser cannot find these invalid lines. */
+function familiesWithoutDate({ series, timestampUnitMs }: MetricsText): string[] {
+  return series.filter((one) => lacksDate(withTimestampMs(one, timestampUnitMs))).map(({ family }) => family.name);
 }
 
 export function defineMetric({ name, labels, type }: PrometheusSeries, exponent: number): MetricDefinition {

@@ -19,6 +19,11 @@ export interface MetricsText {
   readonly size: SeriesBudget;
   /** The names of the metrics for which the budget has no room. */
   readonly omitted: readonly string[];
+  /**
+   * The names of the metrics of which `series` may have only a part, because of an invalid line or an early end. Rules evaluate
+   * each such series alone. A sum would be wrong, so Prometheus gets none of these series, and charts mark the metric.
+   */
+  readonly cut: ReadonlySet<string>;
   /** The unit of the series' timestamps. */
   readonly timestampUnitMs: number;
 }
@@ -203,11 +208,14 @@ export class TextReader {
 
   result(): MetricsText {
     const others = this.#errors > 1 ? ` (${this.#errors} lines are invalid)` : '';
+    const { series } = this.#metrics;
+    if (this.#isFull) this.#parser.breakOff();
     return {
-      series: this.#metrics.series,
+      series,
       error: this.reachedLimit ?? (this.#error && this.#error + others),
       size: this.#metrics.size,
       omitted: [...this.#metrics.omitted],
+      cut: this.#parser.cutFamilies.intersection(new Set(series.map(({ family }) => family.name))),
       timestampUnitMs: this.#parser.isOpenMetrics ? 1_000 : 1,
     };
   }

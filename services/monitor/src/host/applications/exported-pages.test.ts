@@ -70,3 +70,12 @@ it('Prometheus gets no part of a metric that is cut or has an invalid series, an
   ]);
   expect(applications.series().map(({ metric }) => metric.name)).toContain('last');
 });
+
+it('Prometheus gets no part of a histogram with an invalid line, and its chart is marked', async () => {
+  startNode(true);
+  pages = { a: 'first 1\n# TYPE wait histogram\nwait_bucket{le="1"} x\nwait_bucket{le="+Inf"} 2\nwait_count 2\n' };
+  await rounds([pod('a')]);
+  const marked = applications.series().flatMap(({ metric, isCut }) => (isCut === true ? metric.name : []));
+  expect([exported(), applications.obstacles.get('shop/web')?.reason]).toEqual([['first 1'], 'app-metrics-invalid']);
+  expect(marked).toContain('wait_count');
+});

@@ -59,11 +59,9 @@ export class ExportedPages {
 
   /** Takes a page that was read to its end or to a limit. Returns why whole metrics are left out, if any are. */
   take(target: Target, reader: TextReader, readAtMs: number): Obstacle | null {
-    const { series: lines, omitted } = reader.result();
+    const { series: lines, omitted, cut } = reader.result();
     const masked = new Map<string, Labels | null>();
     const mask = this.#maskerOf(target, masked);
-    // The reading may have ended in the middle of the last metric.
-    const cutName = reader.isFull ? lines.at(-1)?.family.name : undefined;
     const invalidNames = new Set<string>();
     const series = lines.flatMap((line): OriginalSeries | [] => {
       const { name, type, family, value, detail } = line;
@@ -71,12 +69,13 @@ export class ExportedPages {
       if (labels === null) invalidNames.add(family.name);
       return labels === null || detail === 'creation' ? [] : { name, type, family, value, labels };
     });
-    const whole = series.filter(({ family }) => family.name !== cutName && !invalidNames.has(family.name));
+    const whole = series.filter(({ family }) => !cut.has(family.name) && !invalidNames.has(family.name));
     this.#pages.set(target.name, { series: whole, masked, readAtMs });
-    if (cutName !== undefined && !invalidNames.has(cutName)) return describeCut(`${cutName} and the metrics after it`);
-    const [first, ...others] = omitted;
-    if (first !== undefined) return describeCut(others.length === 0 ? first : `${first} and ${others.length} more`);
-    return reader.isFull ? describeCut('some metrics') : null;
+    // The scrape itself reports an invalid line. The name of an invalid series may contain a secret.
+    const [first, ...others] = reader.isFull ? [...omitted, ...cut.difference(invalidNames)] : omitted;
+    const named = others.length === 0 ? first : `${first} and ${others.length} more`;
+    if (reader.isFull) return describeCut(`${named === undefined ? '' : `${named}, and `}the rest of the page`);
+    return named === undefined ? null : describeCut(named);
   }
 
   series(nowMs: number): OriginalSeries[] {

@@ -79,7 +79,7 @@ export class Replica {
     if (!page.isStillOwn()) return { samples: null, obstacle: null };
     if (failure !== null && !reader.isFull) return { samples: null, obstacle: describeFailure(page, failure) };
     for (const one of failure === null ? readers : []) if (!one.isFull) one.end(true);
-    const { series, error, omitted } = reader.result();
+    const { series, error, omitted, cut } = reader.result();
     const limit = describeLimit(reader.reachedLimit);
     if (series.length === 0 && error !== undefined)
       return { samples: null, obstacle: limit ?? unreadable(`port ${port}: the page is not in the Prometheus format`) };
@@ -89,13 +89,12 @@ export class Replica {
       followsFailure: this.hasMissedRound,
       atMs: roundMs,
     });
-    // The reading may have ended in the middle of the last metric.
-    const lastNames = series.slice(reader.isFull ? -1 : series.length).map(({ name }) => name);
+    const partialNames = new Set(series.filter(({ family }) => cut.has(family.name)).map(({ name }) => name));
     const omittedNames = omitted.flatMap((name) => [name, `${name}_sum`, `${name}_count`]);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
     const { lacksEvents } = this.#counters;
     const isCopied = failure === null || copy?.isFull === true;
-    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames, ...omittedNames], lacksEvents, isCopied };
+    return { samples, obstacle, cutMetrics: [...cutMetrics, ...partialNames, ...omittedNames], lacksEvents, isCopied };
   }
 
   #take(series: readonly PrometheusSeries[], reading: PageReading): TakenPage {
