@@ -3,12 +3,13 @@ import { ageSuffix } from '@starling/contract';
 import { type LongRecap, type LongSeries, longKinds, type LongSpan, longSpans } from '../../format/long-recap.ts';
 import { shareOf, whole } from '../../query/coverage.ts';
 import type { SeriesStore, StoredSeries } from '../../store/series-store.ts';
+import type { StepRange } from '../../store/step-totals.ts';
 import { signedIdOf } from './series-groups.ts';
 
 export interface Step {
   readonly mean: number;
   readonly max: number;
-  /** True if the store has the series for so little of the step that an earlier value of that step is better. */
+  /** True if the store has the series for only a part of the step, so that an earlier value of that step is better. */
   readonly isPartial?: boolean;
 }
 
@@ -39,19 +40,19 @@ export function sourceOfRecap(recap: LongRecap): StepSource {
   };
 }
 
-/**
- * Reads the steps of a span that ends at `endMs`. Rejects if a file cannot be read.
- * @param minShare a step counts as partial if its series existed for less than this share of it
- */
+/** Returns the steps of a span that ends at `endMs`. */
+export function rangeOf(span: LongSpan, endMs: number): StepRange {
+  const { stepMs, count } = longSpans[span];
+  return { fromMs: endMs - count * stepMs, stepMs, steps: count };
+}
+
+/** Rejects if a file cannot be read. */
 export async function sourceOfStore(
   store: SeriesStore,
-  span: LongSpan,
-  endMs: number,
+  range: StepRange,
   isSigned: (series: StoredSeries) => boolean,
-  minShare: number,
 ): Promise<StepSource> {
-  const { stepMs, count } = longSpans[span];
-  const range = { fromMs: endMs - count * stepMs, stepMs, steps: count };
+  const { stepMs } = range;
   const wanted = [...store.series].filter(isSigned);
   const maxima = new Map<StoredSeries, Float64Array>();
   await store.read(wanted, range, 'max', (series, { values }) => maxima.set(series, values));
@@ -61,7 +62,7 @@ export async function sourceOfStore(
       const step = (startMs - range.fromMs) / stepMs;
       const mean = values[step] ?? Number.NaN;
       if (Number.isNaN(mean)) return undefined;
-      const isPartial = shareOf(partial.get(step) ?? whole) < minShare;
+      const isPartial = shareOf(partial.get(step) ?? whole) < 1;
       if (!series.entry.name.endsWith(ageSuffix)) return { mean, max: maxima.get(series)?.[step] ?? mean, isPartial };
       // The store has the age of a Unix time, and the records have the time.
       const time = (startMs + stepMs / 2) / 1_000 - mean;
@@ -82,7 +83,7 @@ export function joinReaders(readers: readonly StepReader[]): StepReader {
 
 /**
  * Returns a day as the mean of its steps in the month, if the store lacks some of these steps. That is the day on which a
- * predecessor ended, or on which a node without a file of series restarted.
+ * predecessor ended, and each day of a node without a file of series.
  */
 export function dayOfMonth(startMs: number, month: StepReader, storedMonth: StepReader): Step | undefined {
   const { stepMs } = longSpans.month;

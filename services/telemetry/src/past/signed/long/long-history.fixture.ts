@@ -37,6 +37,7 @@ export class VirtualMachine {
   #history: LongHistory | undefined;
   #recorder = new SeriesRecorder();
   #work: unknown;
+  #checkpointText: (() => string) | undefined;
 
   constructor(wallMs: number) {
     this.wallMs = wallMs;
@@ -44,6 +45,12 @@ export class VirtualMachine {
 
   async stop(): Promise<void> {
     if (this.#history !== undefined) await Promise.all([this.#history.save(), this.store.close()]);
+  }
+
+  /** Ends the run without a save, after the checkpoint of the last minute. */
+  crash(): void {
+    this.file.text = this.#checkpointText?.() ?? null;
+    this.#history = undefined;
   }
 
   /** Starts or restarts the node on the same files. The previous run saves first. */
@@ -55,7 +62,7 @@ export class VirtualMachine {
     await this.store.opened;
     this.#history = await LongHistory.open({
       store: this.store,
-      file: this.file,
+      file: Object.assign(this.file, { keepSaved: (current: () => string) => (this.#checkpointText = current) }),
       phase: 0.3,
       openedAtMs: this.wallMs,
       hidesNames: this.hidesNames,

@@ -116,18 +116,20 @@ describe('the excerpt', () => {
       history = await machine.start();
       await machine.run(4 * hourMs, hourMs / 4, () => cpu(value));
     }
-    expect([machine.disk.files.size, meansOf(history.recap('month'))]).toEqual([0, [0.25, 0.25, 0.5, 0.5]]);
+    expect(machine.disk.files.size).toBe(0);
+    expect(meansOf(history.recap('month'))).toEqual([0.25, 0.25, expect.closeTo(0.5, 1), 0.5]);
   });
 
-  it('keeps the open steps across a restart although the disk has no room for a file of series', async () => {
+  it.each(['stop', 'crash'] as const)('keeps the open steps across a %s without a file of series', async (end) => {
     machine = new VirtualMachine(startMs);
     machine.disk.diskBytes = 1e6;
     await machine.start();
-    await machine.run(17.5 * hourMs, hourMs / 4, () => cpu(0.2));
+    await machine.run(17.5 * hourMs, hourMs / 12, () => cpu(0.2));
+    await machine[end]();
     history = await machine.start();
-    await machine.run(6.5 * hourMs, hourMs / 4, () => cpu(0.6));
-    expect(meansOf(history.recap('month'))).toEqual([...Array(9).fill(0.2), 0.6, 0.6, 0.6]);
-    expect(meansOf(history.recap('year'))).toEqual([0.3]);
+    await machine.run(6.5 * hourMs, hourMs / 12, () => cpu(0.6));
+    expect(meansOf(history.recap('month'))).toEqual([...Array(8).fill(0.2), expect.closeTo(0.3, 1), 0.6, 0.6, 0.6]);
+    expect(meansOf(history.recap('year'))).toEqual([0.31]);
   });
 
   it('takes the days after the last published year of a predecessor from its month', async () => {

@@ -11,14 +11,14 @@
 import { dayMs, hourMs, minuteMs } from '@starling/contract';
 import { limits, type Now } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
-import { blocksInMemory } from '../../../feature/block-storage.ts';
 import type { FeatureContext } from '../../../feature/feature.ts';
 import { longKinds, type LongRecap, type LongSpan, longSpans } from '../../format/long-recap.ts';
 import type { RecordedValue } from '../../series.ts';
-import { SeriesStore, type StoredSeries } from '../../store/series-store.ts';
+import type { SeriesStore, StoredSeries } from '../../store/series-store.ts';
 import {
   dayOfMonth,
   joinReaders,
+  rangeOf,
   recapOfSteps,
   sourceOfRecap,
   sourceOfStore,
@@ -27,6 +27,7 @@ import {
 } from './excerpt.ts';
 import { formatLongHistory, parseLongHistory, type SavedHistory } from './long-file.ts';
 import { isWanted, signedIdOf, withinQuotas } from './series-groups.ts';
+import { SpareStore } from './spare-store.ts';
 import { emptyRings, type SeriesRings } from './step-ring.ts';
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'guard'> {
@@ -53,6 +54,8 @@ const maxNodes = { toBegin: 200, toContinue: 220 } as const;
 const settleMs = 60_000;
 /** A series keeps its place in the records until it has had no value for this long. */
 const keepPlaceMinutes = dayMs / minuteMs;
+/** Time between two copies from the spare store. The file gets the newest copy once a minute. */
+const spareCopyMs = 10_000;
 const spans = ['month', 'year'] as const;
 
 export class LongHistory {
@@ -61,10 +64,8 @@ export class LongHistory {
   #series: Map<string, SeriesRings>;
   /** The records as of the last read of the store, and the Unix time of that read. */
   #excerpt: { readonly untilMs: number } & Partial<Record<LongSpan, LongRecap>>;
-  /** The Unix time of the last measurement. */
-  #wallMs: number;
-  /** Records the signed series while the disk has no room for a file of the store. */
-  #spareStore: SeriesStore | null = null;
+  #spare: SpareStore | null = null;
+  #spareCopiedAtMs = Number.NEGATIVE_INFINITY;
   #chosenAtMs = Number.NEGATIVE_INFINITY;
   #startedAtMs: number | undefined;
   /** The end of the month at the last read of the store; null if a read is due. */
@@ -88,7 +89,6 @@ export class LongHistory {
   private constructor(options: LongHistoryOptions, { isShared, series }: SavedHistory) {
     this.#options = options;
     this.#series = series;
-    this.#wallMs = options.openedAtMs;
     this.#excerpt = { untilMs: options.openedAtMs };
     this.#isShared = isShared;
     // The first run may have reached no peer, so each start searches for a predecessor until the node has two days.
@@ -102,7 +102,6 @@ export class LongHistory {
    */
   update(values: readonly RecordedValue[], isComplete: boolean, now: Now): void {
     const { store, guard } = this.#options;
-    this.#wallMs = now.wallMs;
     this.#startedAtMs ??= now.monotonicMs;
     const uptimeMs = now.monotonicMs - this.#startedAtMs;
     if (isComplete && (uptimeMs < settleMs || now.monotonicMs >= this.#chosenAtMs + minuteMs)) {
@@ -110,11 +109,7 @@ export class LongHistory {
       const reserved = new Set(this.#chooseSigned(values));
       store.isReserved = (id) => reserved.has(signedIdOf(id));
     }
-    if (store.hasNoFile) {
-      this.#spareStore ??= new SeriesStore(blocksInMemory, 0);
-      this.#spareStore.isReserved = store.isReserved;
-      this.#spareStore.record(values, isComplete, now);
-    }
+    if (store.hasNoFile) this.#recordInSpare(values, isComplete, now);
     if (uptimeMs <= limits.retentionMs) this.#continuePredecessor();
     if (uptimeMs >= settleMs) this.#countNodes();
     // The first measurement of a step may still belong to the step before.
@@ -122,11 +117,7 @@ export class LongHistory {
     if (untilMs !== this.#readUntilMs) {
       this.#readUntilMs = untilMs;
       this.#pendingReads += 1;
-      const stores = [store, ...(this.#spareStore === null ? [] : [this.#spareStore])];
-      const reading = this.#reading
-        .then(() => this.#readStores(stores, untilMs))
-        .finally(() => (this.#pendingReads -= 1));
-      this.#reading = reading.catch(() => undefined);
+      const reading = this.#enqueue(() => this.#readStore(untilMs)).finally(() => (this.#pendingReads -= 1));
       guard(() => reading.then(() => this.#publishIfDue(now)));
     } else this.#publishIfDue(now);
   }
@@ -140,10 +131,35 @@ export class LongHistory {
 
   /** Call it when the node stops. Never rejects. */
   async save(): Promise<void> {
-    // The spare store ends with the process, so the file also gets its open step.
-    const openEndMs = endOfLastStep('month', this.#wallMs) + longSpans.month.stepMs;
-    if (this.#spareStore !== null) await this.#readStores([this.#spareStore], openEndMs);
+    if (this.#options.store.hasNoFile) await this.#enqueue(() => this.#copySpare());
     await this.#options.file.write(this.#format());
+  }
+
+  /** The reads change the same series, so they run one after the other. */
+  #enqueue(read: () => Promise<void>): Promise<void> {
+    const reading = this.#reading.then(read);
+    this.#reading = reading.catch(() => undefined);
+    return reading;
+  }
+
+  #recordInSpare(values: readonly RecordedValue[], isComplete: boolean, now: Now): void {
+    const { store, guard } = this.#options;
+    this.#spare ??= new SpareStore();
+    this.#spare.store.isReserved = store.isReserved;
+    this.#spare.record(values, isComplete, now, this.#series);
+    if (now.monotonicMs < this.#spareCopiedAtMs + spareCopyMs) return;
+    this.#spareCopiedAtMs = now.monotonicMs;
+    guard(() => this.#enqueue(() => this.#copySpare()));
+  }
+
+  async #copySpare(): Promise<void> {
+    const signed = this.#chooseSigned([]);
+    await this.#spare?.copyInto(this.#series, signed, (series) => this.#isSigned(series, signed));
+    this.#text = null;
+  }
+
+  #isSigned(series: StoredSeries, signed: readonly string[]): boolean {
+    return signed.includes(signedIdOf(series.id)) && this.#isWanted(series);
   }
 
   #isWanted({ id, entry, latest }: StoredSeries): boolean {
@@ -156,7 +172,7 @@ export class LongHistory {
   /** A living series keeps its place. Then come new series, signed series that have ended, and other ended series. */
   #chooseSigned(values: readonly RecordedValue[]): string[] {
     const custom = this.#options.customMetrics();
-    const stored = [...this.#options.store.series, ...(this.#spareStore?.series ?? [])]
+    const stored = [...this.#options.store.series, ...(this.#spare?.store.series ?? [])]
       .filter((series) => this.#isWanted(series))
       .sort((a, b) => a.entry.firstSequence - b.entry.firstSequence);
     const isLiving = ({ file, entry }: StoredSeries): boolean => file.idleMinutesOf(entry) < keepPlaceMinutes;
@@ -170,20 +186,15 @@ export class LongHistory {
   }
 
   /** A series that is no longer wanted keeps its signed steps, and gets no new ones. */
-  async #readStores(stores: readonly SeriesStore[], untilMs: number): Promise<void> {
-    await Promise.all(stores.map(({ opened }) => opened));
+  async #readStore(untilMs: number): Promise<void> {
+    const { store } = this.#options;
+    await store.opened;
     const signed = this.#chooseSigned([]);
-    const isSigned = (series: StoredSeries): boolean =>
-      signed.includes(signedIdOf(series.id)) && this.#isWanted(series);
+    const isSigned = (series: StoredSeries): boolean => this.#isSigned(series, signed);
     const read = async (span: LongSpan): Promise<(metric: string) => StepReader> => {
-      const endMs = endOfLastStep(span, untilMs);
-      const reads = stores.map((store) => {
-        // The spare store begins anew with each start, so the run with the larger part of two hours gives their mean.
-        const minShare = store === this.#spareStore && span === 'month' ? 0.5 : 1;
-        return sourceOfStore(store, span, endMs, isSigned, minShare).catch(unlessFileError);
-      });
-      const sources = await Promise.all(reads);
-      return (metric) => joinReaders(sources.flatMap((source) => source?.(metric) ?? []));
+      const range = rangeOf(span, endOfLastStep(span, untilMs));
+      const source = await sourceOfStore(store, range, isSigned).catch(unlessFileError);
+      return (metric) => (startMs) => source?.(metric)?.(startMs);
     };
     const [month, year] = [await read('month'), await read('year')];
     for (const metric of signed)
