@@ -141,10 +141,10 @@ async function openLongHistory(context: PastContext, store: SeriesStore, hidesNa
 }
 
 /** A damaged file stays in use, because each of its entries and rows has its own checksum. */
-async function reportDamage({ clock, log }: FeatureContext, store: SeriesStore): Promise<void> {
+async function reportDamage({ log }: FeatureContext, store: SeriesStore): Promise<void> {
   await store.opened;
   const text = `The saved ${seriesFiles.content} cannot be read whole. Charts lack the damaged values. Check the disk.`;
-  for (const name of store.damagedFiles(clock.now().wallMs)) log.warn({ reason: `${name} is damaged` }, text);
+  for (const name of store.damagedFiles) log.warn({ reason: `${name} is damaged` }, text);
 }
 
 function noteObstacles(context: FeatureContext, { obstacles: { refusal, error }, capacity }: SeriesStore): void {

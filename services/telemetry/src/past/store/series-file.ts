@@ -41,8 +41,8 @@ interface Tier {
 
 export class SeriesFile {
   readonly slots = new Array<SlotSeries | undefined>(slotsPerFile).fill(undefined);
-  /** What `load` has found. A file that this run has created is `intact`. */
-  content: 'intact' | 'damaged' | 'empty' = 'intact';
+  /** True if `load` has found that the file has lost values. */
+  isDamaged = false;
   /** By slot: the value that a read shows while the open minute has none. It is never saved. */
   readonly standIns = new Map<number, number>();
   readonly #file: BlockFile;
@@ -59,6 +59,16 @@ export class SeriesFile {
     this.#tiers = [tier(0), tier(1), tier(2)];
   }
 
+  /** Gives a new file an entry without values, so that a start can tell the file from a file that a fault has zeroed. */
+  static async begin(blocks: BlockFile): Promise<SeriesFile> {
+    const file = new SeriesFile(blocks);
+    const entry = encodeEntry({ name: '', attributes: {}, unit: '', source: '', firstSequence: 0 });
+    if (entry !== null) file.#unsavedEntries.set(0, entry);
+    // The save of the first minute tries again, and reports the error.
+    await file.save().catch(() => undefined);
+    return file;
+  }
+
   /** Reads an existing file. Rejects if the file cannot be read, because a write could then replace good values. */
   async load(): Promise<void> {
     const entries = new Uint8Array(slotsPerFile * entryBytes);
@@ -70,8 +80,8 @@ export class SeriesFile {
     for (const series of all) this.slots[series.slot] = series;
     for (const level of [2, 1, 0] as const) await this.#loadTier(level, all);
     const writtenEntries = this.slots.filter((_, slot) => isWritten(entries, slot * entryBytes)).length;
-    if (writtenEntries === 0) this.content = 'empty';
-    if (writtenEntries > all.length || this.#tiers.some(({ ring }) => ring.hasDamagedRow)) this.content = 'damaged';
+    this.isDamaged =
+      writtenEntries === 0 || writtenEntries > all.length || this.#tiers.some(({ ring }) => ring.hasDamagedRow);
     const sequences = [...this.#tiers.map(({ ring }) => ring.sequence), ...all.map((series) => series.firstSequence)];
     this.#sequence = Math.max(...sequences) + 1;
     for (const { slot, lastSequence } of all) if (lastSequence === 0) this.slots[slot] = undefined;

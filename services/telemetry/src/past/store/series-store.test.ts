@@ -4,6 +4,7 @@ import { SeriesRecorder } from './series-recorder.ts';
 import { minuteMs, startMs, usage, VirtualStore } from '../series.fixture.ts';
 import { decodeValue, encodeValue } from './value-code.ts';
 import { fileBytes, positionOfTier } from './layout.ts';
+import { SeriesStore } from './series-store.ts';
 
 const many = (count: number, source: string, value = 1) =>
   Array.from({ length: count }, (_, i) => usage(`${source}-${i}`, value, source));
@@ -123,7 +124,18 @@ it.each([
   await machine.run(15, () => [usage('db', 2)]);
   await machine.store.close();
   damage(machine.disk.files.get('series-0') ?? new Map());
-  expect((await machine.start()).store.damagedFiles(machine.wallMs)).toEqual(names);
+  expect((await machine.start()).store.damagedFiles).toEqual(names);
+});
+
+it('a crash within the first minute of a new file leaves no damage, and no series', async () => {
+  const machine = await new VirtualStore().start();
+  await machine.run(15, () => many(200, 'app'));
+  const values = new SeriesRecorder().measure(many(201, 'app'), machine.monotonicMs);
+  machine.store.record(values, true, { wallMs: machine.wallMs + 1_000, monotonicMs: machine.monotonicMs + 1_000 });
+  await machine.store.settled();
+  const restarted = new SeriesStore(machine.disk);
+  await restarted.opened;
+  expect([restarted.capacity, restarted.series.size, restarted.damagedFiles]).toEqual([400, 200, []]);
 });
 
 it('values wait in memory while the disk is full, and are saved afterwards', async () => {

@@ -99,13 +99,9 @@ export class SeriesStore {
     return this.#files.size === 0 && !this.#isAddingFile;
   }
 
-  /** Returns the names of the opened files that have lost values. Call it after `opened`. */
-  damagedFiles(wallMs: number): string[] {
-    // A file gets its first entries after a minute, so a crash can leave an empty file of a young store.
-    const mustHaveEntries = wallMs - (this.losses.beganAtMs ?? wallMs) > retryMs;
-    return [...this.#files].flatMap(([index, { content }]) =>
-      content === 'damaged' || (content === 'empty' && mustHaveEntries) ? `series-${index}` : [],
-    );
+  /** The names of the opened files that have lost values. Read them after `opened`. */
+  get damagedFiles(): string[] {
+    return [...this.#files].flatMap(([index, { isDamaged }]) => (isDamaged ? `series-${index}` : []));
   }
 
   get obstacles(): StoreObstacles {
@@ -400,7 +396,7 @@ export class SeriesStore {
   async #createFile(index: number): Promise<void> {
     const usedBytes = this.#files.size * fileBytes;
     if (usedBytes + fileBytes > maxDiskShare * (usedBytes + (await this.#storage.freeBytes()))) return;
-    this.#files.set(index, new SeriesFile(await this.#storage.create(`series-${index}`, fileBytes)));
+    this.#files.set(index, await SeriesFile.begin(await this.#storage.create(`series-${index}`, fileBytes)));
     if (index === 0) this.#isBeginning = true;
   }
 }
