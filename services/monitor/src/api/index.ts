@@ -14,6 +14,7 @@ export * from './facts.ts';
 export * from './finding-text.ts';
 export * from './first-command.ts';
 export * from './gap-reasons.ts';
+export * from './gap-words.ts';
 export * from './gap-steps.ts';
 export * from './headline.ts';
 export * from './incident-groups.ts';
