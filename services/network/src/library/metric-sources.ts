@@ -105,7 +105,9 @@ export function sourcesOfRegistry(registry: MetricRegistry, mask: LabelMask): So
   const sources = new WeakMap<RegistryMetric, MetricSource>();
   const openSource = (metric: RegistryMetric): MetricSource => {
     const name = metric.type === 'counter' ? counterName(metric.name) : metric.name;
-    const read = async (): Promise<Series[]> => seriesOfFamily(name, await metric.get(), defaultsOf(registry), mask);
+    const definitions = new KeptDefinitions(mask);
+    const read = async (): Promise<Series[]> =>
+      seriesOfFamily(name, await metric.get(), defaultsOf(registry), definitions);
     return { name, isLive: false, declared: [], read };
   };
   let listError: unknown;
@@ -129,15 +131,55 @@ function defaultsOf(registry: MetricRegistry): object {
 
 const familyTypes = ['counter', 'gauge', 'histogram', 'summary'] as const;
 
+type GivenLabels = Readonly<Record<string, unknown>>;
+
+/**
+ * Keeps the definitions of one metric's series between its readings. A registry lists the series in the same order each time,
+ * and `metricId` remembers the id of each definition, so a reading of known series only compares their labels.
+ */
+class KeptDefinitions {
+  readonly #mask: LabelMask;
+  readonly #kept: { readonly labels: GivenLabels; readonly definition: SeriesDefinition }[] = [];
+
+  constructor(mask: LabelMask) {
+    this.#mask = mask;
+  }
+
+  /** Call this method for each series of a reading, in order. `labels` must not change afterwards. */
+  at(index: number, name: string, type: MetricType, labels: GivenLabels): SeriesDefinition {
+    const kept = this.#kept[index];
+    if (kept?.definition.name === name && kept.definition.type === type && areSameLabels(kept.labels, labels))
+      return kept.definition;
+    const definition = defineSeries(name, type, labels, this.#mask);
+    this.#kept[index] = { labels, definition };
+    return definition;
+  }
+
+  keepAtMost(count: number): void {
+    this.#kept.splice(count);
+  }
+}
+
+function areSameLabels(first: GivenLabels, second: GivenLabels): boolean {
+  const keys = Object.keys(first);
+  return keys.length === Object.keys(second).length && keys.every((key) => key in second && first[key] === second[key]);
+}
+
 /** @throws TypeError or RangeError */
-function seriesOfFamily(name: string, given: RegistryFamily, defaultLabels: object, mask: LabelMask): Series[] {
+function seriesOfFamily(
+  name: string,
+  given: RegistryFamily,
+  defaultLabels: object,
+  definitions: KeptDefinitions,
+): Series[] {
   if (reservedName.test(name)) throw new RangeError(reservedNameText);
   const family = { name, type: familyTypes.find((type) => type === given.type) ?? 'gauge' };
+  definitions.keepAtMost(given.values.length);
   // With one series more than the limit, the snapshot leaves the whole metric out, and names it.
-  return given.values.slice(0, snapshotLimits.series + 1).map(({ value, labels, metricName = name }) => {
+  return given.values.slice(0, snapshotLimits.series + 1).map(({ value, labels, metricName = name }, index) => {
     const type = family.type === 'counter' || metricName !== name ? 'counter' : 'gauge';
     const seriesName = family.type === 'counter' ? name : metricName;
-    const definition = defineSeries(seriesName, type, { ...defaultLabels, ...labels }, mask);
+    const definition = definitions.at(index, seriesName, type, { ...defaultLabels, ...labels });
     return { definition, family, value: checkedValue(value) };
   });
 }

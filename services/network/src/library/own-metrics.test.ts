@@ -189,3 +189,38 @@ it('an argument that is no registry is reported', () => {
   metrics.addRegistry({} as never);
   expect(errors).toEqual([expect.stringContaining('it must be a Registry of prom-client')]);
 });
+
+it('a series is defined once, and again only when its labels change', async () => {
+  const time = new VirtualTime();
+  const mask = vi.fn((_key: string, value: string) => value);
+  const metrics = new OwnMetrics({
+    clock: time,
+    scheduler: time.scheduler,
+    mask,
+    onError: vi.fn(),
+    onChanged: vi.fn(),
+  });
+  const registry = new Registry();
+  const lengths = new Gauge({ name: 'length', help: 'h', labelNames: ['queue'], registers: [registry] });
+  lengths.set({ queue: 'mail' }, 1);
+  metrics.addRegistry(registry);
+  await metrics.readAfresh();
+  const [definition] = metrics.measure(identity).metrics;
+
+  lengths.set({ queue: 'mail' }, 2);
+  await metrics.readAfresh();
+  const listed = vi.spyOn(registry, 'getMetricsAsArray');
+  const second = metrics.measure(identity);
+  expect(second.metrics[0]).toBe(definition);
+  expect([second.values, mask.mock.calls.length, metrics.hasLiveSources, listed.mock.calls]).toEqual([
+    [2],
+    1,
+    false,
+    [],
+  ]);
+
+  lengths.reset();
+  lengths.set({ queue: 'print' }, 3);
+  expect(await metrics.readAfresh()).toEqual({ 'length{queue="print"}': 3 });
+  expect(metrics.measure(identity).values).toEqual([undefined]);
+});

@@ -48,6 +48,8 @@ export class OwnMetrics implements SnapshotSource {
   readonly #lists = new Set<SourceList>();
   readonly #excerpt = new SampleExcerpt();
   #pollers = new Map<MetricSource, SourcePoller>();
+  /** True if the program has added or removed a metric or a registry since `#pollers` was updated. */
+  #arePollersOutdated = false;
   #nextReading: Task | undefined;
   readonly #reported = new Map<FaultKind, Faults>();
 
@@ -57,6 +59,11 @@ export class OwnMetrics implements SnapshotSource {
 
   get hasSources(): boolean {
     return this.#lists.size > 0;
+  }
+
+  /** True if a sample must wait for `readLive`. */
+  get hasLiveSources(): boolean {
+    return this.#knownPollers().some(({ source }) => source.isLive);
   }
 
   /** Returns the function that removes the metric. */
@@ -105,7 +112,7 @@ export class OwnMetrics implements SnapshotSource {
 
   /** Returns the excerpt for a sample. */
   measure(identity: MemberIdentity): Measurement {
-    const sources = this.#updatePollers().map(({ series }) => series);
+    const sources = this.#knownPollers().map(({ series }) => series);
     this.#reportReaders();
     return this.#excerpt.measure(identity, sources, this.#options.clock.now().monotonicMs);
   }
@@ -126,6 +133,7 @@ export class OwnMetrics implements SnapshotSource {
   #register(subject: string, open: () => SourceList): () => void {
     const { onError, onChanged } = this.#options;
     const noteChange = (): void => {
+      this.#arePollersOutdated = true;
       this.#excerpt.allowSelection();
       onChanged();
     };
@@ -152,11 +160,17 @@ export class OwnMetrics implements SnapshotSource {
   async #poll(isWanted: (source: MetricSource) => boolean, waitMs: number): Promise<void> {
     const { clock, scheduler } = this.#options;
     const nowMs = clock.now().monotonicMs;
-    const polls = this.#updatePollers().flatMap((poller) => (isWanted(poller.source) ? poller.poll(nowMs) : []));
+    const polls = this.#knownPollers().flatMap((poller) => (isWanted(poller.source) ? poller.poll(nowMs) : []));
     await withDeadline(scheduler, waitMs, Promise.all(polls));
   }
 
+  /** Returns the pollers without listing the metrics of the registries again, which only a reading of the registries does. */
+  #knownPollers(): SourcePoller[] {
+    return this.#arePollersOutdated ? this.#updatePollers() : [...this.#pollers.values()];
+  }
+
   #updatePollers(): SourcePoller[] {
+    this.#arePollersOutdated = false;
     const sources = [...this.#lists].flatMap((list) => list());
     this.#pollers = new Map(sources.map((source) => [source, this.#pollers.get(source) ?? new SourcePoller(source)]));
     return [...this.#pollers.values()];

@@ -88,7 +88,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     understoodKinds: [topicsKind, topicChangesKind, traceKindNumber, ...operatorListKinds],
     // The sample is the heartbeat of this member. The program's readers run outside the engine's step.
     sample: () => {
-      if (!ownMetrics.hasSources) return takeSample();
+      if (!ownMetrics.hasLiveSources) return takeSample();
       scheduler.after(0, readAndSample);
       return [];
     },

@@ -10,9 +10,8 @@ import {
   limits,
   type MetricDefinition,
   metricId,
-  sampleValuesOf,
 } from '@starling/gossip';
-import { type Series, seriesError } from './metric-sources.ts';
+import { type Series, type SeriesDefinition, seriesError } from './metric-sources.ts';
 
 export type MemberIdentity = Pick<Descriptor, 'name' | 'version' | 'labels'>;
 
@@ -21,10 +20,16 @@ export interface Measurement {
   readonly values: readonly (number | undefined)[];
 }
 
-interface Reading {
-  readonly metric: MetricDefinition;
-  readonly value: number | undefined;
-  /** The position among the series of its source. */
+/** The series of each source. */
+type Sources = readonly (readonly Series[])[];
+
+/** A series that a sample can have. */
+interface Candidate {
+  readonly definition: SeriesDefinition;
+  /** The series is `sources[source][index]`. */
+  readonly source: number;
+  readonly index: number;
+  /** The position among the candidates of its source. */
   readonly position: number;
 }
 
@@ -35,8 +40,10 @@ export class SampleExcerpt {
   #published: readonly MetricDefinition[] = [];
   /** What the last selection was made from. */
   #selection = { seriesKey: '', identityKey: '', atMs: Number.NEGATIVE_INFINITY };
-  /** A registry keeps its series for many samples. */
-  readonly #candidates = new WeakMap<readonly Series[], readonly Series[]>();
+  /** The candidates by their ids. They are kept until a source has other series, so that a sample only reads values. */
+  #candidates: ReadonlyMap<string, Candidate> = new Map();
+  #seriesKey = '';
+  #sources: Sources = [];
 
   /** Lets the next measurement have the new series at once. */
   allowSelection(): void {
@@ -44,57 +51,74 @@ export class SampleExcerpt {
   }
 
   /** Returns the newest values, with as many series as fit into a descriptor beside the name and the labels. */
-  measure(identity: MemberIdentity, sources: readonly (readonly Series[])[], nowMs: number): Measurement {
-    const readings = this.#readings(sources);
-    this.#select(identity, [...readings.values()], nowMs);
-    // A new exponent cannot wait for the next selection, and takes no more room than the previous exponent.
-    const metrics = this.#published.map((metric) => {
-      const { exponent } = readings.get(metricId(metric))?.metric ?? metric;
+  measure(identity: MemberIdentity, sources: Sources, nowMs: number): Measurement {
+    if (!haveSameDefinitions(sources, this.#sources)) {
+      this.#candidates = candidatesOf(sources);
+      const keys = Array.from(
+        this.#candidates,
+        ([id, { definition }]) => `${id} ${definition.type} ${definition.unit}`,
+      );
+      this.#seriesKey = keys.join('\n');
+    }
+    this.#sources = sources;
+    this.#select(identity, nowMs);
+    const values: (number | undefined)[] = [];
+    this.#published = this.#published.map((metric) => {
+      const value = this.#valueOf(metric);
+      // A new exponent cannot wait for the next selection, and takes no more room than the previous exponent.
+      const exponent = chooseExponent(value, metric.exponent);
+      values.push(fitsSample(value, exponent) ? value : undefined);
       return exponent === metric.exponent ? metric : { ...metric, exponent };
     });
-    this.#published = metrics;
-    return { metrics, values: sampleValuesOf(metrics, [...readings.values()]) };
+    return { metrics: this.#published, values };
   }
 
-  /** Returns the series that a sample can have, by their ids. */
-  #readings(sources: readonly (readonly Series[])[]): Map<string, Reading> {
-    const previous = new Map(this.#published.map((metric) => [metricId(metric), metric]));
-    const readings = new Map<string, Reading>();
-    for (const series of sources) {
-      const candidates = this.#candidates.getOrInsertComputed(series, candidatesOf);
-      for (const [position, { definition, value = Number.NaN }] of candidates.entries()) {
-        const id = metricId(definition);
-        if (readings.has(id)) continue;
-        const exponent = chooseExponent(value, previous.get(id)?.exponent);
-        const metric = { ...definition, exponent };
-        readings.set(id, { metric, value: fitsSample(value, exponent) ? value : undefined, position });
-      }
-    }
-    return readings;
+  /** Returns NaN if the series has no value, or is gone. */
+  #valueOf(metric: MetricDefinition): number {
+    const candidate = this.#candidates.get(metricId(metric));
+    return (candidate && this.#sources[candidate.source]?.[candidate.index]?.value) ?? Number.NaN;
   }
 
   /** The sources take turns, so only the metrics with the most series lose series. */
-  #select(identity: MemberIdentity, readings: readonly Reading[], nowMs: number): void {
+  #select(identity: MemberIdentity, nowMs: number): void {
     const last = this.#selection;
     const identityKey = JSON.stringify(identity.labels);
-    const keyOf = ({ metric }: Reading): string => `${metricId(metric)} ${metric.type} ${metric.unit}`;
-    const seriesKey = readings.map(keyOf).join('\n');
-    const isDue = seriesKey !== last.seriesKey && nowMs - last.atMs >= selectionIntervalMs;
+    const isDue = this.#seriesKey !== last.seriesKey && nowMs - last.atMs >= selectionIntervalMs;
     if (!isDue && identityKey === last.identityKey) return;
-    const inTurns = readings.toSorted((a, b) => a.position - b.position);
-    const candidates = inTurns.slice(0, limits.maxMetrics).map(({ metric }) => metric);
-    const { count } = countFitting(candidates, (metrics) => ({ ...identity, metrics, slowMetrics: [] }));
-    const kept = new Set(candidates.slice(0, count));
-    this.#published = readings.map(({ metric }) => metric).filter((metric) => kept.has(metric));
-    this.#selection = { seriesKey, identityKey, atMs: nowMs };
+    const exponents = new Map(this.#published.map((metric) => [metricId(metric), metric.exponent]));
+    const all = Array.from(this.#candidates, ([id, { definition, position }]) => ({
+      metric: { ...definition, exponent: exponents.get(id) ?? 0 },
+      position,
+    }));
+    const inTurns = all.toSorted((a, b) => a.position - b.position);
+    const first = inTurns.slice(0, limits.maxMetrics).map(({ metric }) => metric);
+    const { count } = countFitting(first, (metrics) => ({ ...identity, metrics, slowMetrics: [] }));
+    const kept = new Set(first.slice(0, count));
+    this.#published = all.map(({ metric }) => metric).filter((metric) => kept.has(metric));
+    this.#selection = { seriesKey: this.#seriesKey, identityKey, atMs: nowMs };
   }
 }
 
+/** A source keeps the object of a definition for as long as the series stays at its index. */
+function haveSameDefinitions(sources: Sources, earlier: Sources): boolean {
+  const isSame = (series: readonly Series[], other: readonly Series[] = []): boolean =>
+    series === other ||
+    (series.length === other.length && series.every(({ definition }, i) => definition === other[i]?.definition));
+  return sources.length === earlier.length && sources.every((series, i) => isSame(series, earlier[i]));
+}
+
+function candidatesOf(sources: Sources): Map<string, Candidate> {
+  const candidates = new Map<string, Candidate>();
+  for (const [source, series] of sources.entries()) {
+    const suitable = series.entries().filter(([, one]) => suitsSample(one));
+    suitable.take(limits.maxMetrics).forEach(([index, { definition }], position) => {
+      candidates.getOrInsert(metricId(definition), { definition, source, index, position });
+    });
+  }
+  return candidates;
+}
+
 /** A part of a histogram's buckets would mislead, so the sample has none. */
-function candidatesOf(series: readonly Series[]): Series[] {
-  return series
-    .values()
-    .filter(({ definition, family }) => definition.name !== `${family.name}_bucket` && seriesError(definition) === null)
-    .take(limits.maxMetrics)
-    .toArray();
+function suitsSample({ definition, family }: Series): boolean {
+  return definition.name !== `${family.name}_bucket` && seriesError(definition) === null;
 }
