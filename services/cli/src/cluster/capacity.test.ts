@@ -1,11 +1,7 @@
 import { expect, it } from 'vitest';
-import { defaultSampleInterval, describeOverload } from './capacity.ts';
+import { describeOverload } from './capacity.ts';
 
 const computer = (cores: number, gibibytes = 16) => ({ cores, memoryBytes: gibibytes * 2 ** 30 });
-
-it('only a small demo broadcasts a sample every second', () => {
-  expect([10, 12, 13].map(defaultSampleInterval)).toEqual(['1s', '1s', null]);
-});
 
 it('too many nodes get a warning that names the scarcer resource', () => {
   expect(describeOverload(30, computer(2))).toBeNull();

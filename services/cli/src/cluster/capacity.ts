@@ -16,14 +16,6 @@ export function isLargeCluster(nodes: number): boolean {
 }
 
 /**
- * Returns the nodes' STARLING_SAMPLE_INTERVAL. A few nodes broadcast a sample every second, which shows the gossip well.
- * More nodes get null for idle mode, in which only the node behind the web UI receives frequent samples.
- */
-export function defaultSampleInterval(nodes: number): string | null {
-  return isLargeCluster(nodes) ? null : '1s';
-}
-
-/**
  * Returns how many nodes start together. If dozens of nodes started at once, their handshakes would time out, and each
  * repeated connection would bring all records again.
  */

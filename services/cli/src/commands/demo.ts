@@ -1,7 +1,7 @@
 /** `starling demo`: runs a network on this machine, and breaks it on request. */
 import { availableParallelism, totalmem } from 'node:os';
 import { readSampleInterval } from '@starling/runtime';
-import { defaultSampleInterval, describeOverload } from '../cluster/capacity.ts';
+import { describeOverload } from '../cluster/capacity.ts';
 import type { Scenario } from '../cluster/local-cluster.ts';
 import { maxInitialNodes, runCluster } from '../cluster/run-cluster.ts';
 import { runControl } from '../cluster/run-control.ts';
@@ -15,7 +15,7 @@ const flags = {
   seed: { value: 'number', default: '1', help: 'determines which nodes each node contacts first' },
   'sample-interval': {
     value: 'duration',
-    help: 'how often each node measures itself; by default every second, but more than 12 nodes use idle mode',
+    help: 'how often each node measures itself; by default the nodes use idle mode',
   },
 } as const;
 
@@ -67,7 +67,7 @@ export async function runDemo(
   const { ratio, port, seed } = values;
   const nodes = readInteger('nodes', values.nodes, 1, maxInitialNodes);
   const computer = { cores: availableParallelism(), memoryBytes: totalmem() };
-  const sampleInterval = values['sample-interval'] ?? defaultSampleInterval(nodes);
+  const sampleInterval = values['sample-interval'] ?? null;
   if (!(Number(ratio) > 0 && Number(ratio) <= 1))
     throw new UsageError(`--ratio takes a number above 0 and at most 1, not "${ratio}".`);
   const parsed = sampleInterval === null ? null : readSampleInterval(sampleInterval);
