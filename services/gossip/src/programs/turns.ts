@@ -4,8 +4,8 @@
  */
 import type { BundleRecord } from '../format/bundle.ts';
 import { encodeBatch, eventsKind, type ProgramEvent } from '../format/events.ts';
-import { limits } from '../limits.ts';
 import type { Context } from '../state/context.ts';
+import { BatchPace } from './batch-pace.ts';
 
 /** Other senders may finish, so a long wait is computed anew after this time. */
 const maxWaitMs = 100;
@@ -16,7 +16,10 @@ type Publish = (records: readonly BundleRecord[], eventCount: number) => void;
 export class Turns {
   readonly #context: Context;
   readonly #publish: Publish;
+  readonly #pace = new BatchPace();
   #isWanted = false;
+  /** When the timer `turn` is due. */
+  #reviewAtMs = Number.POSITIVE_INFINITY;
   #usedAtMs = Number.NEGATIVE_INFINITY;
   #batches = { incarnation: 0, count: 0, firstAtMs: 0 };
 
@@ -38,12 +41,17 @@ export class Turns {
   /** Call this method when the timer `turn` is due, and when a bundle of this member is merged. */
   review(): void {
     const { origins, config, incarnation, programBudget, timers, nowMs } = this.#context;
+    this.#pace.onTimer(nowMs - this.#reviewAtMs, nowMs);
+    this.#reviewAtMs = Number.POSITIVE_INFINITY;
     const self = this.#isWanted ? origins.get(config.self) : undefined;
     // The first bundle of an incarnation must bring the credential and the descriptor.
     if (self?.incarnation !== incarnation) return;
     const budgetWaitMs = self.account === null ? 0 : programBudget.waitMs(self.account, nowMs);
-    const waitMs = Math.max(budgetWaitMs, this.#usedAtMs + limits.minTurnIntervalMs - nowMs);
-    if (waitMs > 0) return timers.set('turn', nowMs + Math.min(maxWaitMs, Math.ceil(waitMs)));
+    const waitMs = Math.max(budgetWaitMs, this.#usedAtMs + this.#pace.pauseMs(nowMs) - nowMs);
+    if (waitMs > 0) {
+      this.#reviewAtMs = nowMs + Math.min(maxWaitMs, Math.ceil(waitMs));
+      return timers.set('turn', this.#reviewAtMs);
+    }
     this.#isWanted = false;
     this.#context.emit({ type: 'turn-granted' });
   }
@@ -60,7 +68,10 @@ export class Turns {
   }
 
   #useTurn(records: readonly BundleRecord[], eventCount: number): void {
-    this.#usedAtMs = this.#context.nowMs;
+    const { nowMs, programBudget } = this.#context;
+    const batch = records.find(({ kind }) => kind === eventsKind);
+    this.#usedAtMs = nowMs;
+    this.#pace.onTurnUsed(batch?.payload.length ?? 0, programBudget.bundleCount);
     this.#publish(records, eventCount);
   }
 }

@@ -28,6 +28,8 @@ export function costMsOf(bundleBytes: number): number {
 const ownBufferMs = 2 * costMsOf(limits.maxBundleBytes);
 
 export class ProgramBudget {
+  /** The number of bundles that were charged so far. */
+  bundleCount = 0;
   /** How much of its backlog an origin would have lost if it had always had a backlog. */
   #servedMs = 0;
   #servedAtMs = 0;
@@ -41,6 +43,7 @@ export class ProgramBudget {
     account.finishMs = Math.max(account.finishMs, this.#servedMs) + costMs;
     finishes.splice(this.#indexOf(account.finishMs), 0, account.finishMs);
     this.#totalBacklogMs += costMs;
+    this.bundleCount += 1;
   }
 
   /** Returns the time until the backlog of the account is gone, if the number of senders stays the same. */
