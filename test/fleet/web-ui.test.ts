@@ -36,6 +36,17 @@ it('a trace costs nothing until somebody looks, and then shows a link that has b
   expect([delaysOf(last), last.unreported]).toEqual([{ 'host-1': 0, 'host-2': 0.3 }, []]);
 });
 
+it('the reports of a trace go only to the node that is read, and another node shows no trace without them', async () => {
+  const fleet = await Fleet.start({ machines: hosts(4), warmUp: '30s' });
+  const { arrivals, unreported } = await traceFrom(fleet, 'host-2');
+  expect([arrivals.length, unreported]).toEqual([3, []]);
+  const stored = [];
+  for (const id of ['host-1', 'host-2', 'host-3', 'host-4'])
+    stored.push((await fleet.api('getDecodedRecord', { params: { id, kind: 'trace' } })).value);
+  expect(stored).toMatchObject([{ type: 'request' }, { type: 'mark' }, null, null]);
+  expect((await fleet.api('getTrace', { from: 'host-3' })).trace).toBeNull();
+});
+
 it('a stopped service stays in the list with its minutes, and a check is tried only where that is allowed', async () => {
   const machines = hosts(2, (number) =>
     number === 1 ? { settings: { STARLING_CHECKS_TRIALS: 'true' } } : { services: [nginx] },

@@ -35,6 +35,8 @@ export interface Engine {
   sampleIntervalMs(): number;
   /** Whether this node is watched, or publishes as often as if it were. */
   isWatched(): boolean;
+  /** Whether the live records that other members submit now will reach this node (PROTOCOL 8.17). */
+  getsLiveRecords(): boolean;
   /** Whether this node is idle (PROTOCOL 8.15), or rests in a large network (PROTOCOL 8.20). */
   isIdle(): boolean;
   /** The time until the next measurement. Not every measurement is published. */

@@ -61,6 +61,10 @@ class GossipEngine implements Engine {
     return this.#parts.watchedNodes.isShownInFull;
   }
 
+  getsLiveRecords(): boolean {
+    return this.#parts.watchedNodes.getsLiveRecords;
+  }
+
   isIdle(): boolean {
     return this.#parts.context.isSavingWork;
   }

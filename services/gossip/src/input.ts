@@ -44,6 +44,11 @@ export interface SubmittedRecord {
   readonly isUrgent?: boolean;
   /** The record shows no change, so a calm node publishes no sample for its sake. The record may wait for a minute. */
   readonly isRoutine?: boolean;
+  /**
+   * The record goes only to the readers, and nobody stores it (PROTOCOL 8.17). If that is not possible, the record is
+   * published like any other. Readers accept only a step of a trace in this way.
+   */
+  readonly isLive?: boolean;
 }
 
 export interface RevokedIds {

@@ -65,6 +65,8 @@ export type EngineEvent =
       /** A `live` sample is shown, but not stored with the other bundles (PROTOCOL 8.17). */
       readonly path: 'own' | 'eager' | 'graft' | 'anti-entropy' | 'restored' | 'live';
     }
+  /** A member has sent a record with `isLive` to this reader. The bundle is verified, and valid only during the event. */
+  | { readonly type: 'live-record-received'; readonly origin: NodeId; readonly bundle: Bundle }
   /** A bundle was rejected or ignored. `origin` is what it claims; null if it could not be read. */
   | {
       readonly type: 'bundle-rejected';

@@ -177,7 +177,8 @@ export class Parts {
     });
     this.publisher = new Publisher(this.context, this.outbox, this.watchedNodes, {
       onPublished: (bytes) => this.admission.receive({ bytes, via: null, hops: 0, ageMs: 0, path: 'own' }),
-      onLiveSample: (bytes) => this.liveSamples.publish(bytes),
+      onLiveBundle: (bytes) => this.liveSamples.publish(bytes),
+      canSendLiveRecords: () => this.liveSamples.canSendRecords,
       onConditionsChanged: () => {
         this.watchedNodes.watch(config.self);
         this.idleMode.attend();

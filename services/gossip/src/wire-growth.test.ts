@@ -54,7 +54,7 @@ describe('capabilities', () => {
     rig.feed({ type: 'sampled', values: [1] });
     expect(decodeCapabilities(ownBundles(rig)[0]?.bundle.payload(kinds.capabilities) ?? new Uint8Array())).toEqual({
       kinds: [0, 1, 2, 3, 5, 7, 10, 11, 12, 40, 202],
-      names: ['keeps-events', 'obeys-silences', 'present-first', 'rests', 'skips-unknown', 'sparse'],
+      names: ['keeps-events', 'live-records', 'obeys-silences', 'present-first', 'rests', 'skips-unknown', 'sparse'],
     });
   });
 

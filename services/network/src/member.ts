@@ -77,7 +77,7 @@ export interface StoredRecords extends Pick<Engine, 'shownBundlesOf' | 'nodesWit
 
 export interface MemberState extends Pick<
   Engine,
-  'isIdle' | 'isWatched' | 'sampleIntervalMs' | 'measurementIntervalMs' | 'statistics'
+  'isIdle' | 'isWatched' | 'getsLiveRecords' | 'sampleIntervalMs' | 'measurementIntervalMs' | 'statistics'
 > {
   /** Returns true if this member has seeds, but discovery has found no address. */
   areSeedsUnresolved(): boolean;
@@ -139,6 +139,7 @@ export function memberOf(local: LocalMember, snapshots?: NodeSnapshots): Member 
     state: {
       isIdle: () => engine.isIdle(),
       isWatched: () => engine.isWatched(),
+      getsLiveRecords: () => engine.getsLiveRecords(),
       sampleIntervalMs: () => engine.sampleIntervalMs(),
       measurementIntervalMs: () => engine.measurementIntervalMs(),
       statistics: () => engine.statistics(),

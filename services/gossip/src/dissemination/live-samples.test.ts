@@ -14,6 +14,7 @@ import {
 } from '../../../../test/support/core-rig.ts';
 import { kinds } from '../format/bundle.ts';
 import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.ts';
+import { traceKindNumber } from '../format/trace.ts';
 import { decodeWatched, encodeWatched } from '../format/watched.ts';
 import { limits } from '../limits.ts';
 
@@ -106,6 +107,46 @@ describe('A relay', () => {
     for (let i = 0; i <= limits.maxLiveSamplesPerSecond; i++) sendLive(far, sampleOf(left, 4));
     expect(messagesOfType(rig, toRight, 'live')).toHaveLength(limits.maxLiveSamplesPerSecond);
     expect(rig.all('limit-reached').map(({ limit }) => limit)).toEqual(['maxLiveSamplesPerSecond']);
+  });
+});
+
+describe('A live record', () => {
+  const report = { kind: traceKindNumber, payload: Uint8Array.of(2) };
+
+  it.each([
+    ['goes only to a reader that accepts it', allCapabilities, 10_000, { live: 1, broadcast: 0 }],
+    ['is broadcast for a reader of 0.10.0', ['skips-unknown'], 10_000, { live: 0, broadcast: 1 }],
+    ['is broadcast while no reader is known', allCapabilities, 0, { live: 0, broadcast: 1 }],
+  ])('%s', (_, names, leaseMs, expected) => {
+    const { rig, toLeft, toRight } = idleRig();
+    const records = [{ kind: kinds.capabilities, payload: encodeCapabilities({ kinds: [], names }) }];
+    rig.push(toRight, [bundleOf(far, { sequence: 4, records }), watchedBy(far, 5, leaseMs)]);
+    rig.advance(100);
+    rig.clear();
+    rig.feed({ type: 'records-submitted', records: [{ ...report, isUrgent: true, isLive: true }] });
+    rig.advance(100);
+    const live = messagesOfType(rig, toRight, 'live').length;
+    expect({ live, broadcast: rig.pushedTo(toLeft).length }).toEqual(expected);
+  });
+
+  it('is relayed on a stream, unlike a live sample', () => {
+    const { rig, toRight, sendLive } = idleRig();
+    rig.push(toRight, [watchedBy(far, 4, 10_000)]);
+    const bundles = [sampleOf(left, 4), bundleOf(left, { sequence: 5, records: [report] })];
+    const sent = bundles.flatMap((bytes) => sendLive(far, bytes)).filter((output) => output.type === 'send');
+    expect(sent.map(({ channel }) => channel)).toEqual(['datagram', 'stream']);
+  });
+
+  it('is passed on by the reader if its signature is valid, and is not stored', () => {
+    const { rig, sendLive } = idleRig();
+    rig.feed({ type: 'network-watched' });
+    rig.advance(0);
+    rig.clear();
+    const bytes = bundleOf(far, { sequence: 4, records: [report] });
+    sendLive(rig.key, bytes.with(-64, ~bytes.at(-64)!));
+    sendLive(rig.key, bytes);
+    expect(rig.all('live-record-received').map(({ origin }) => origin)).toEqual([far.id]);
+    expect(rig.engine.shownBundlesOf(far.id)[0]?.bundle.sequence).toBe(3);
   });
 });
 

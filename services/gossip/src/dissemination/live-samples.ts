@@ -5,6 +5,8 @@
  * the way neither verify nor store it, so the cost of the whole network grows with N instead of N squared. A reader
  * keeps the newest live sample of each origin beside the stored bundles. Failure detection, anti-entropy and the
  * broadcast trees never see it, so all nodes still base their decisions on the same bundles.
+ *
+ * A live record, which is a member's report in a trace, takes the same way. The reader passes it on, and keeps nothing.
  */
 import { plausibleAgeMs } from '../admission/bundle-checks.ts';
 import {
@@ -16,7 +18,9 @@ import {
   signingInputOfBundle,
 } from '../format/bundle.ts';
 import type { NodeId } from '../format/bytes.ts';
+import { protocolCapabilities } from '../format/capabilities.ts';
 import type { LiveSample, RelayedBundle } from '../format/message.ts';
+import { traceKindNumber } from '../format/trace.ts';
 import { limits } from '../limits.ts';
 import { storeViewDigest } from '../membership/view-digest.ts';
 import { BoundedMap } from '../state/bounded-map.ts';
@@ -55,7 +59,15 @@ export class LiveSamples {
     return readers;
   }
 
-  /** Shows a signed live sample of this node in its own view, and sends the sample to each reader. */
+  /** With many readers, one broadcast costs less than a copy for each reader. A reader of 0.10.0 needs the broadcast. */
+  get canSendRecords(): boolean {
+    const { capabilities, sequence } = this.#context;
+    const readers = this.readers();
+    if (sequence === 0 || readers.length === 0 || readers.length > limits.maxReaders) return false;
+    return readers.every((reader) => capabilities.originHas(reader, protocolCapabilities.liveRecords));
+  }
+
+  /** Shows a signed live sample or live record of this node in its own view, and sends the bundle to each reader. */
   publish(bytes: Uint8Array): void {
     const decoded = decodeBundle(bytes);
     const relayed = { bytes, hops: 0, ageMs: 0 };
@@ -75,7 +87,10 @@ export class LiveSamples {
     const next = this.#nextHop(reader, sender);
     if (next === undefined) return;
     const bundle = { bytes, hops: hops + 1, ageMs: ageMs + next.roundTripMs / 2 };
-    this.#outbox.send(next, { type: 'live', reader: reader.prefix, bundle }, 'best-effort');
+    // The next sample soon replaces a lost sample, but a lost record would stay missing.
+    const decoded = decodeBundle(bytes);
+    const delivery = decoded.ok && decoded.value.has(traceKindNumber) ? 'reliable' : 'best-effort';
+    this.#outbox.send(next, { type: 'live', reader: reader.prefix, bundle }, delivery);
   }
 
   /** Returns the reader itself, or else the peer that delivers the reader's bundles. Any other peer bridges a broken tree. */
@@ -108,18 +123,24 @@ export class LiveSamples {
     });
   }
 
-  /** Returns the origin of the bundle, if the bundle is a sample alone and newer than everything known of a present origin. */
+  /**
+   * Returns the origin of the bundle if the origin is present, and if the bundle has only a step of a trace, or only a sample
+   * that is newer than everything known of the origin.
+   */
   #originOfNew(bundle: DecodedBundle): Origin | undefined {
     const origin = this.#context.origins.get(bundle.origin);
-    if (origin?.isPresent !== true || bundle.kinds.length !== 1 || !bundle.has(kinds.sample)) return undefined;
+    if (origin?.isPresent !== true || bundle.kinds.length !== 1) return undefined;
     if (bundle.incarnation !== origin.incarnation || bundle.incarnation === origin.equivocatedIncarnation)
       return undefined;
-    return bundle.sequence > Math.max(origin.sequence, origin.liveSample?.bundle.sequence ?? 0) ? origin : undefined;
+    const isNewest = bundle.sequence > Math.max(origin.sequence, origin.liveSample?.bundle.sequence ?? 0);
+    return bundle.has(traceKindNumber) || (bundle.has(kinds.sample) && isNewest) ? origin : undefined;
   }
 
   #keep(decoded: DecodedBundle, relayed: RelayedBundle, via: PeerConnection | null, arrivedAtMs: number): void {
     const origin = this.#originOfNew(decoded);
     if (origin === undefined) return;
+    if (!decoded.has(kinds.sample))
+      return this.#context.emit({ type: 'live-record-received', origin: origin.id, bundle: decoded });
     const { hops } = relayed;
     const ageMs = plausibleAgeMs(relayed.ageMs, decoded, origin, arrivedAtMs);
     const bundle = this.#context.allocator.retainBundle(decoded);

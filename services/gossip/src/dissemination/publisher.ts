@@ -49,8 +49,9 @@ function toMultiples(values: MeasuredValues, metrics: readonly MetricDefinition[
 export interface PublisherListener {
   /** Takes a signed bundle to admission. */
   onPublished(bytes: Uint8Array): void;
-  /** Takes a signed live sample to the readers (PROTOCOL 8.17). */
-  onLiveSample(bytes: Uint8Array): void;
+  /** Takes a signed live sample or live record to the readers (PROTOCOL 8.17). */
+  onLiveBundle(bytes: Uint8Array): void;
+  canSendLiveRecords(): boolean;
   /** A condition of this node has begun, has ended or has another severity. */
   onConditionsChanged(): void;
 }
@@ -116,22 +117,27 @@ export class Publisher {
 
   /** Publishes trust records, dismissals and application reports with the next sample, unless they are urgent. */
   submitRecords(records: readonly SubmittedRecord[]): void {
-    for (const { kind, payload, isUrgent = false, isRoutine = false } of records) {
-      const role = this.#roleOf(kind);
-      if (role === undefined) continue;
-      const isNew = !this.#latestRecords.has(kind);
-      if (payload.length > submissionLimits.payloadBytes) {
-        this.#context.reportLimitReached('maxBundleBytes');
-      } else if (isNew && this.#latestRecords.size >= limits.maxKindsPerOrigin - reservedKinds) {
-        this.#context.reportLimitReached('maxKindsPerOrigin');
-      } else {
-        if (!isRoutine) this.#routineKinds.delete(kind);
-        else if (!this.#pending.has(kind)) this.#routineKinds.add(kind);
-        this.#latestRecords.set(kind, payload);
-        this.#pending.set(kind, payload);
-        if (role === 'faults' && (isUrgent || !this.#context.maySaveWork)) this.#listener.onConditionsChanged();
-        if (isUrgent) this.#publishUrgent(kind, payload);
-      }
+    for (const record of records) {
+      if (record.isLive === true && this.#listener.canSendLiveRecords()) this.#publishLive(record);
+      else this.#submit(record);
+    }
+  }
+
+  #submit({ kind, payload, isUrgent = false, isRoutine = false }: SubmittedRecord): void {
+    const role = this.#roleOf(kind);
+    if (role === undefined) return;
+    const isNew = !this.#latestRecords.has(kind);
+    if (payload.length > submissionLimits.payloadBytes) {
+      this.#context.reportLimitReached('maxBundleBytes');
+    } else if (isNew && this.#latestRecords.size >= limits.maxKindsPerOrigin - reservedKinds) {
+      this.#context.reportLimitReached('maxKindsPerOrigin');
+    } else {
+      if (!isRoutine) this.#routineKinds.delete(kind);
+      else if (!this.#pending.has(kind)) this.#routineKinds.add(kind);
+      this.#latestRecords.set(kind, payload);
+      this.#pending.set(kind, payload);
+      if (role === 'faults' && (isUrgent || !this.#context.maySaveWork)) this.#listener.onConditionsChanged();
+      if (isUrgent) this.#publishUrgent(kind, payload);
     }
   }
 
@@ -231,10 +237,14 @@ export class Publisher {
   }
 
   #publishLiveSample(values: MeasuredValues, viewDigest: Uint8Array): void {
-    if (this.#signer.isFull) return;
     const multiples = toMultiples(values, this.#descriptor.metrics);
     const payload = encodeSample({ descriptorSequence: this.#descriptorSequence, viewDigest, multiples });
-    this.#signer.sign([{ kind: kinds.sample, payload }], (bytes) => this.#listener.onLiveSample(bytes));
+    this.#publishLive({ kind: kinds.sample, payload });
+  }
+
+  #publishLive({ kind, payload }: BundleRecord): void {
+    if (this.#signer.isFull || !this.isRunning) return;
+    this.#signer.sign([{ kind, payload }], (bytes) => this.#listener.onLiveBundle(bytes));
   }
 
   /** Plans one sample as the answer of an idle node to a roll call (PROTOCOL 8.16). */

@@ -60,6 +60,12 @@ export class WatchedNodes {
     if (this.#mayDemand && this.#lease.onRead(this.#context.nowMs)) this.#publishAfter(limits.watchDelayMs);
   }
 
+  /** The lease must outlast a record's way. A network without leases has no readers, so it broadcasts live records. */
+  get getsLiveRecords(): boolean {
+    const { isSmallEnoughForRest, nowMs } = this.#context;
+    return !isSmallEnoughForRest || this.#lease.remainingMs(nowMs) > limits.minLeaseMs / 4;
+  }
+
   /** Asks every idle node for one sample (PROTOCOL 8.16). */
   askForSamples(): void {
     this.#isAskDeferred = this.#context.sequence === 0;

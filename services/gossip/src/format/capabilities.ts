@@ -32,6 +32,8 @@ export const protocolCapabilities = {
   asks: 'asks',
   /** The node announces runs of events, and gives receipts (PROTOCOL 7.19, 7.21). */
   keepsEvents: 'keeps-events',
+  /** As a reader, the node accepts the report of a trace in a `live` message (PROTOCOL 8.17). */
+  liveRecords: 'live-records',
 } as const;
 
 const maxNameBytes = 64;

@@ -120,8 +120,8 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     scheduler,
     random: resources.random,
     memberCount: () => members.states().length,
-    publish: (step) => {
-      const records = [{ kind: traceKindNumber, payload: encodeTraceStep(step), isUrgent: true }];
+    publish: (step, delivery) => {
+      const records = [{ kind: traceKindNumber, payload: encodeTraceStep(step), ...delivery }];
       member.driver.feed({ type: 'records-submitted', records });
     },
   });

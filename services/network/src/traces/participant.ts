@@ -1,9 +1,11 @@
 /**
  * A member's part in a trace (PROTOCOL 4.27): it signs a mark on request, and reports when another member's mark arrives.
+ * The mark is a broadcast, but the report goes only to the nodes that are read.
  * Nodes and programs both take part. A member marks and reports at most once in half an interval, so a member that sends
  * many requests causes little more traffic than an open web UI does.
  */
 import {
+  type Bundle,
   decodeTraceStep,
   type EngineEvent,
   type NodeId,
@@ -23,8 +25,8 @@ export interface TraceParticipantOptions {
   readonly scheduler: Pick<Scheduler, 'after'>;
   readonly random: Random;
   readonly memberCount: () => number;
-  /** Sends the step as an urgent record. */
-  readonly publish: (step: TraceStep) => void;
+  /** Submits the step as a record with these options. */
+  readonly publish: (step: TraceStep, delivery: { readonly isUrgent: true; readonly isLive: boolean }) => void;
   /** Gets each mark that begins a trace, and each arrival. */
   readonly onStep?: (origin: NodeId, step: TraceStep) => void;
 }
@@ -45,12 +47,19 @@ export class TraceParticipant {
   }
 
   onEvent(event: EngineEvent): void {
-    if (event.type !== 'bundle-merged' || !event.kinds.includes(traceKindNumber) || event.path === 'restored') return;
+    if (event.type === 'live-record-received') {
+      const step = stepIn(event.bundle);
+      if (step?.type === 'arrival') this.#options.onStep?.(event.origin, step);
+    }
+    if (event.type === 'bundle-merged' && event.kinds.includes(traceKindNumber) && event.path !== 'restored')
+      this.#onMerged(event);
+  }
+
+  #onMerged(event: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
     const { self, clock, random, memberCount, onStep } = this.#options;
     const { origin, bundle, via, hops, ageMs, uncappedAgeMs = ageMs } = event;
-    const record = bundle.records.find(({ kind }) => kind === traceKindNumber);
-    const step = record && decodeTraceStep(record.payload);
-    if (!step || Math.abs(bundle.timeMs - step.atMs) >= 1_000 || ageMs >= maxStepAgeMs) return;
+    const step = stepIn(bundle);
+    if (step === null || Math.abs(bundle.timeMs - step.atMs) >= 1_000 || ageMs >= maxStepAgeMs) return;
     if (step.type === 'arrival') return onStep?.(origin, step);
     const nowMs = clock.now().monotonicMs;
     const pauseMs = traceIntervalMs(memberCount()) / 2;
@@ -70,6 +79,12 @@ export class TraceParticipant {
 
   #publishAfter(delayMs: number, step: Omit<TraceStep, 'atMs'>): void {
     const { clock, scheduler, publish } = this.#options;
-    scheduler.after(delayMs, () => publish({ ...step, atMs: clock.now().wallMs }));
+    const delivery = { isUrgent: true, isLive: step.type === 'arrival' } as const;
+    scheduler.after(delayMs, () => publish({ ...step, atMs: clock.now().wallMs }, delivery));
   }
+}
+
+function stepIn({ records }: Pick<Bundle, 'records'>): TraceStep | null {
+  const record = records.find(({ kind }) => kind === traceKindNumber);
+  return record === undefined ? null : decodeTraceStep(record.payload);
 }

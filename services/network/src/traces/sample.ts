@@ -4,7 +4,7 @@ import { type NodeId, traceNumbers } from '@starling/gossip/format';
 /** In a larger network, about this many nodes report. */
 export const maxReporters = 50;
 const minIntervalMs = 5_000;
-/** Every node must verify every report, so each reporter lengthens the pause between two traces by this time. */
+/** The reports may have to be broadcast, so each reporter lengthens the pause between two traces by this time. */
 const pausePerReporterMs = 400;
 
 /** Returns true if a node reports in a trace. Node ids and the numbers of traces are random, so the sample is random too. */

@@ -88,6 +88,7 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
     'Record merged',
     { origin, incarnation, sequence, via, hops, path },
   ],
+  'live-record-received': ({ origin }) => ['trace', 'Live record received', { origin }],
   'question-received': ({ question: { asker } }) => ['trace', 'Question received', { asker }],
   'answer-received': ({ origin, ticket }) => ['trace', 'Answer received', { origin, ticket }],
   'question-ended': ({ ticket, wasSent }) => ['trace', 'Question ended', { ticket, wasSent }],

@@ -24,6 +24,8 @@ export interface NodeServices {
    * network is small (PROTOCOL 8.1).
    */
   readonly isWatched: () => boolean;
+  /** Returns true while the records that other members publish with `isLive` reach this node. */
+  readonly getsLiveRecords: () => boolean;
   /** Returns the nodes that have not announced the given kind of record or protocol capability. */
   readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
   /**

@@ -202,6 +202,7 @@ function nodeServices(
   const { records, state } = member;
   return {
     isWatched: () => state.isWatched(),
+    getsLiveRecords: () => state.getsLiveRecords(),
     nodesWithout: (kindOrCapability) => records.nodesWithout(kindOrCapability),
     startBlindSpots: (surroundings, saved) => blindSpots.start(surroundings, saved),
     history: (range, only) => view.history(range, only),

@@ -229,6 +229,7 @@ function count(counters: Counters, event: EngineEvent): void {
     case 'member-untrusted':
     case 'forgotten-member-listed':
     case 'catch-up-changed':
+    case 'live-record-received':
     case 'question-received':
     case 'answer-received':
     case 'question-ended':

@@ -111,4 +111,6 @@ export interface PublishOptions {
   readonly faults?: readonly unknown[];
   /** Lets the value wait for a minute. */
   readonly isRoutine?: boolean;
+  /** Sends a step of a trace only to the nodes that are read, if that is possible (PROTOCOL 8.17). */
+  readonly isLive?: boolean;
 }

@@ -76,10 +76,10 @@ export class RecordPublisher {
     return this.#places.has(number);
   }
 
-  #send(stated: OwnRecord, { isUrgent = false, isRoutine = false, faults = [] }: PublishOptions): void {
+  #send(stated: OwnRecord, { isUrgent = false, isRoutine = false, faults = [], ...way }: PublishOptions): void {
     const previousFaults = stated.faults;
     stated.faults = JSON.stringify(faults);
-    const urgency = { isUrgent: isUrgent || stated.faults !== previousFaults, isRoutine };
+    const urgency = { isUrgent: isUrgent || stated.faults !== previousFaults, isRoutine, ...way };
     // The records that make room come first, so that they can share the bundle of an urgent record.
     const affected = [...this.#shareRoom().filter((record) => record !== stated), stated];
     const submitted: SubmittedRecord[] = [];

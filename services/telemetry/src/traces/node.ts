@@ -2,8 +2,9 @@
  * Measures how a record spreads through the network, for the web UI. Nothing is sent unless somebody asks `GET /v1/trace`.
  *
  * The asked node requests a mark from one machine, and the machines take turns. That machine signs a mark, which travels
- * like any urgent record. Each node that receives the mark reports its age and the peer that has delivered it. The relays add
- * up the age from their own waits and round trips, so no clocks are compared:
+ * like any urgent record. Each node that receives the mark reports its age and the peer that has delivered it. That report
+ * goes only to the nodes that are read, so a trace takes two broadcasts. The relays add up the age from their own waits and
+ * round trips, so no clocks are compared:
  *
  *     nas signs;  pi +48 ms from nas;  office +139 ms from pi
  *
@@ -15,6 +16,7 @@ import { type NodeId, tracePrefixOf, type TraceStep } from '@starling/gossip';
 import { isReporter, maxReporters, traceIntervalMs, TraceParticipant } from '@starling/network/traces';
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../feature/feature.ts';
+import type { Needs } from '../feature/needs.ts';
 import { findNode } from '../members/find-node.ts';
 import { traceKind } from './record.ts';
 
@@ -27,7 +29,7 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & Needs<'getsLiveRecords'>;
 
 /** A request without a mark is given up after this time, and so is a missing report. */
 const deadlineMs = 4_000;
@@ -41,7 +43,7 @@ interface Trace {
   readonly arrivals: Map<NodeId, TraceStep>;
 }
 
-export const tracesFeature: Feature<typeof settings> = {
+export const tracesFeature: Feature<typeof settings, Needs<'getsLiveRecords'>> = {
   settings,
   start: (context) => {
     const tracer = new Tracer(context);
@@ -52,7 +54,7 @@ export const tracesFeature: Feature<typeof settings> = {
       scheduler,
       random,
       memberCount: () => network.nodeCount(),
-      publish: (step) => context.publish(traceKind, step, { isUrgent: true }),
+      publish: (step, delivery) => context.publish(traceKind, step, delivery),
       onStep: (origin, step) => (step.type === 'mark' ? tracer.onMark(origin, step) : tracer.onArrival(origin, step)),
     });
     return {
@@ -70,6 +72,7 @@ class Tracer {
   readonly #earlyArrivals = new Map<NodeId, TraceStep>();
   #lastOrigin: NodeId | null = null;
   #requestedAtMs = Number.NEGATIVE_INFINITY;
+  #markSeenAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context) {
     this.#context = context;
@@ -91,7 +94,7 @@ class Tracer {
       wantedOrigin === undefined
         ? members[(members.indexOf(this.#lastOrigin ?? '') + 1) % members.length]
         : findNode(network.statuses(), wantedOrigin).id;
-    const beganAtMs = Math.max(this.#requestedAtMs, this.#traces[0]?.seenAtMs ?? Number.NEGATIVE_INFINITY);
+    const beganAtMs = Math.max(this.#requestedAtMs, this.#markSeenAtMs);
     if (own.traces && origin !== undefined && members.length > 1 && this.#nowMs >= beganAtMs + this.#intervalMs) {
       this.#lastOrigin = origin;
       this.#requestedAtMs = this.#nowMs;
@@ -115,6 +118,9 @@ class Tracer {
   onMark(origin: NodeId, step: TraceStep): void {
     const arrivals = new Map([...this.#earlyArrivals].filter(([, { trace }]) => trace === step.trace));
     this.#earlyArrivals.clear();
+    this.#markSeenAtMs = this.#nowMs;
+    // A node that nobody reads gets no reports, and must not show that as a record that has reached nobody.
+    if (!this.#context.getsLiveRecords()) return;
     const { wallMs } = this.#context.clock.now();
     this.#traces = [
       { number: step.trace, origin, seenAtMs: this.#nowMs, wallMs, arrivals },

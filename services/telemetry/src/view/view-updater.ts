@@ -129,6 +129,7 @@ export class ViewUpdater {
       case 'limit-reached':
       case 'anti-entropy-ended':
       case 'slowdown-changed':
+      case 'live-record-received':
       case 'question-received':
       case 'answer-received':
       case 'question-ended':
