@@ -4,7 +4,7 @@ import { fetchFrom, gatewayUrl } from './gateway-client.ts';
 
 export type Query<Route> = { readonly [Name in RouteNames<Route, 'query'>]?: string | undefined };
 type OperationId = keyof typeof apiRoutes;
-type AskedRoute = Pick<ApiRoute, 'method' | 'path'> & { readonly response: Schema };
+type AskedRoute = Pick<ApiRoute, 'method' | 'path'> & { readonly response: Schema; readonly maxWaitMs?: number };
 type ClientClass<Client> = new (url: string, target?: string) => Client;
 type TargetFlags = Partial<Record<'url' | 'dir' | 'from', string | undefined>>;
 
@@ -51,7 +51,7 @@ export class ApiClient {
     kind: string,
     requestId?: string,
   ): Promise<Answer> {
-    const { method, path, response } = this.routes[operationId] as AskedRoute;
+    const { method, path, response, maxWaitMs } = this.routes[operationId] as AskedRoute;
     const search = this.search(query);
     return fetchFrom(
       this.url,
@@ -59,6 +59,7 @@ export class ApiClient {
       response,
       method,
       requestId,
+      maxWaitMs,
     );
   }
 

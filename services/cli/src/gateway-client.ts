@@ -29,7 +29,7 @@ import { credentialHeaders, describeProxyAnswer, type HttpAnswer, rememberLogin 
 import { readSavedGateway, type SavedGateway } from './saved-gateway.ts';
 import { CommandError, NoAnswerError, UsageError } from './usage.ts';
 
-/** A POST request may wait for a receiver of notifications. */
+/** Each timeout is longer than the gateway's timeout, so that the gateway can name a node that does not answer. */
 const timeoutsMs = { GET: 10_000, POST: 15_000 } as const;
 
 const anyHostAdvice = 'Any other host can answer: run the command there, without --url.';
@@ -140,6 +140,7 @@ export function isHostFolder(url: string): boolean {
 
 /**
  * Requests `path` and validates the answer.
+ * @param maxWaitMs how long the node may wait for another service
  * @throws CommandError with the error of the gateway, or when there is no gateway at this URL
  */
 export async function fetchFrom<T>(
@@ -148,8 +149,9 @@ export async function fetchFrom<T>(
   schema: Parameters<typeof compileValidator>[0],
   method: 'GET' | 'POST' = 'GET',
   requestId: string = randomUUID(),
+  maxWaitMs = 0,
 ): Promise<T> {
-  return exchange<T>(url, path, schema, method, requestId).catch((error: unknown) => {
+  return exchange<T>(url, path, schema, method, requestId, timeoutsMs[method] + maxWaitMs).catch((error: unknown) => {
     if (method === 'GET' || !(error instanceof NoAnswerError)) throw error;
     throw new UnconfirmedError(`${error.message}\nIt is unknown whether the change was made.`);
   });
@@ -162,6 +164,7 @@ async function exchange<T>(
   schema: Parameters<typeof compileValidator>[0],
   method: 'GET' | 'POST',
   requestId: string,
+  timeoutMs: number,
 ): Promise<T> {
   if (isHostFolder(url) && /[?&]target=/.test(path))
     throw new UsageError('--from needs a gateway: name one with --url.');
@@ -175,7 +178,6 @@ async function exchange<T>(
   const hasLogin = headers['authorization']?.startsWith('Basic ') === true;
   // A redirect would turn a POST into a GET that changes nothing, or carry the token to another server.
   const redirect = method === 'GET' && !hasLogin ? 'follow' : 'manual';
-  const timeoutMs = timeoutsMs[method];
   let response: HttpAnswer;
   let text: string;
   try {
@@ -200,7 +202,7 @@ async function exchange<T>(
     throw new (wasNeverSent(error) ? CommandError : NoAnswerError)(`${place} does not answer: ${reason}. ${advice}`);
   }
   if (response.status === 401 && (await learnRemoteToken(gateway)))
-    return exchange(url, path, schema, method, requestId);
+    return exchange(url, path, schema, method, requestId, timeoutMs);
   const answer = parseJson(text);
   if (response.ok && compileValidator(schema)(answer)) return answer as T;
   if (!response.ok && compileValidator(schemas.problemDetails)(answer)) throw errorOf(answer as Problem);

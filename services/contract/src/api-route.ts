@@ -21,6 +21,8 @@ interface ActingRoute extends Route {
   readonly savedFiles: readonly string[];
   /** True if the signature of an operator authorizes the request, so that the gateway asks for no token at this path. */
   readonly isSigned?: true;
+  /** How long the node may wait for another service. The gateway and the command line add this time to their timeouts. */
+  readonly maxWaitMs?: number;
 }
 
 interface Route {

@@ -33,7 +33,7 @@ export const gatewayLimits = {
    * can answer. A busy node needs more than the 4.6 s for which it waits for silent machines. The web UI waits 8 s.
    */
   answerTimeoutMs: 7_000,
-  /** Timeout of a POST request. A node waits up to 8 s for its disk, and 10 s for the receiver of a test notification. */
+  /** Timeout of a POST request. A node waits up to 8 s for its disk. The `maxWaitMs` of the route is added. */
   actionTimeoutMs: 12_000,
   /** Deadline for the complete response, which may wait for a slow browser. */
   maxAnswerMs: 60_000,

@@ -16,6 +16,7 @@ import { type AskedNode, idempotencyKeyOf, readerHeader, readerKeyOf } from '@st
 import { wasNeverSent } from '@starling/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.ts';
+import { gatewayLimits } from './gateway-limits.ts';
 import type { PersonReader } from './people.ts';
 import { type Target, connectionErrorReason } from './target.ts';
 
@@ -37,7 +38,7 @@ export function addProxy(
   failover: Pick<Failover, 'shown' | 'check'>,
   personOf: PersonReader,
 ): void {
-  const forward = async (request: FastifyRequest, pathOnly: string, reply: FastifyReply) => {
+  const forward = async (request: FastifyRequest, pathOnly: string, reply: FastifyReply, timeoutMs?: number) => {
     const query = new URLSearchParams(request.query as Readonly<Record<string, string>>);
     query.delete('target');
     const path = query.size === 0 ? pathOnly : `${pathOnly}?${query.toString()}`;
@@ -51,11 +52,11 @@ export function addProxy(
       ...(healthCheckHeader in request.headers && { [healthCheckHeader]: 'true' }),
       ...(earlyAnswerHeader in request.headers && { [earlyAnswerHeader]: 'true' }),
     };
-    if (selected !== null) return send(selected, path, method, reply, headers);
+    if (selected !== null) return send(selected, path, method, reply, headers, timeoutMs);
     if (method === 'POST') {
       // The request must not be sent twice, so find a node that answers first.
       await failover.check();
-      return send(failover.shown, path, method, reply, headers);
+      return send(failover.shown, path, method, reply, headers, timeoutMs);
     }
     const { shown } = failover;
     return send(shown, path, method, reply, headers).catch(async (error: unknown) => {
@@ -76,7 +77,8 @@ export function addProxy(
         const path = route.path.replaceAll(/:(\w+)/g, (_, name: string) =>
           encodeURIComponent(params[name] ?? params['*'] ?? ''),
         );
-        return forward(request, path, reply);
+        const timeoutMs = route.method === 'POST' ? gatewayLimits.actionTimeoutMs + (route.maxWaitMs ?? 0) : undefined;
+        return forward(request, path, reply, timeoutMs);
       },
     });
 }
@@ -103,8 +105,9 @@ async function send(
   method: 'GET' | 'POST',
   reply: FastifyReply,
   headers: Readonly<Record<string, string>> = {},
+  timeoutMs?: number,
 ): Promise<FastifyReply> {
-  return passOn(await ask(target, path, method, headers), reply);
+  return passOn(await ask(target, path, method, headers, timeoutMs), reply);
 }
 
 /** Resolves when the node has begun an answer that concerns the client. @throws ProblemError */
@@ -113,8 +116,9 @@ async function ask(
   path: string,
   method: 'GET' | 'POST',
   headers: Readonly<Record<string, string>> = {},
+  timeoutMs?: number,
 ): Promise<IncomingMessage> {
-  const answer: IncomingMessage = await target.request(path, method, undefined, headers).catch((error: Error) => {
+  const answer: IncomingMessage = await target.request(path, method, timeoutMs, headers).catch((error: Error) => {
     const reason = `${target.name}: ${connectionErrorReason(error)}`;
     if (method === 'GET' || wasNeverSent(error)) throw new ProblemError('node-unreachable', reason);
     throw new ProblemError('outcome-unknown', `${reason} It is unknown whether the change was made.`);

@@ -30,8 +30,8 @@ import { useStorage } from '@vueuse/core';
 
 /** The longest silence of the gateway. A large answer may take longer on a slow link. */
 const timeoutMs = 8_000;
-/** A test message waits for the answers of its receivers. */
-const actionTimeoutMs = 30_000;
+/** The gateway waits up to 42 s for the result of a test mail. */
+const actionTimeoutMs = 45_000;
 export const noAnswerText = 'The gateway does not answer.';
 export const signInText = 'Sign in, then try again.';
 /** Emits `required` when the gateway asks for its token, and `answered` with the outcome when the sign-in closes. */

@@ -9,6 +9,9 @@ import { rulesResponse } from './schemas/rules.ts';
 import { silencesResponse } from './schemas/silences.ts';
 import { findingsResponse, monitorNodesResponse } from './schemas/with-findings.ts';
 
+/** The timeout for one mail. It is long, because servers may delay their greeting, and scan a mail before accepting it. */
+export const mailTimeoutMs = 30_000;
+
 /** By operation id. */
 export const monitorRoutes = {
   ...apiRoutes,
@@ -27,6 +30,7 @@ export const monitorRoutes = {
       severity: { type: 'string', enum: ['warning', 'critical'], description: 'Of the message; by default warning' },
     },
     savedFiles: [],
+    maxWaitMs: mailTimeoutMs,
     response: notificationTestResponse,
   },
   listRules: {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ApiRoute, paths } from '@starling/contract';
 import { monitorPaths, monitorRoutes } from '@starling/monitor/api';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { problemOf, useGatewayRig } from '../../../../test/support/gateway-rig.ts';
 import { gatewayPlugIn } from './plug-in.ts';
 
@@ -23,6 +23,18 @@ it('a token for writing is needed for every route that acts without a signature,
     expect((await rig.request(path, { method })).status, path).toBe(needsToken ? 401 : 200);
     expect((await rig.request(path, { ...options, method })).status, path).toBe(200);
   }
+});
+
+it.each([
+  [monitorPaths.notificationTest, 200],
+  [monitorPaths.silences, 502],
+])('a POST request for %s that the node answers after 30 s gets the status %i', async (path, status) => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  rig.node.onRequest = (requested) => {
+    if (requested.startsWith(path)) vi.advanceTimersByTime(30_000);
+  };
+  expect((await rig.request(`${path}?target=here`, options)).status).toBe(status);
 });
 
 it('a token for everything is needed for every route', async () => {

@@ -1,6 +1,7 @@
 /** Delivers mail over SMTP. nodemailer is loaded only for the first mail, because it takes 13 MiB of memory. */
 import { connect, type LookupFunction, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
+import { mailTimeoutMs } from '@starling/monitor/api';
 import { DeliveryError } from './delivery-queue.ts';
 import { excerptWithout } from './excerpt.ts';
 import type { MailAddress } from './mail-address.ts';
@@ -24,11 +25,6 @@ interface SmtpError extends Error {
   readonly response?: string;
   readonly responseCode?: number;
 }
-
-/**
- * The timeout for one mail. It is long, because servers may delay their greeting, and scan a mail before accepting it.
- */
-const defaultTimeoutMs = 30_000;
 
 export class MailClient {
   readonly #options: MailClientOptions;
@@ -100,7 +96,7 @@ export class MailClient {
       const answer = excerptOf(rejectedErrors?.[0]?.response ?? '', address);
       return `the server rejects ${rejected.length} of ${to.length} recipients: ${answer}`;
     };
-    const deadline = AbortSignal.timeout(this.#options.timeoutMs ?? defaultTimeoutMs);
+    const deadline = AbortSignal.timeout(this.#options.timeoutMs ?? mailTimeoutMs);
     const timeout = new Promise<never>((_, reject) =>
       deadline.addEventListener('abort', () => reject(new DeliveryError('no answer in time'))),
     );
