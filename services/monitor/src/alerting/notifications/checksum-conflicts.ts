@@ -5,9 +5,11 @@
  * address of the sender that has the same checksum and the next lower id (address-comparison.ts). If the addresses
  * differ, the sender raises its checksum by one, and compares again there. All senders of one address thus arrive at one
  * checksum, which senders of release 0.10.0 understand too.
+ *
+ * When in doubt, the addresses count as different, because a repeated message does less harm than a lost message.
  */
 import type { NodeStatus } from '@starling/contract';
-import { BoundedMap, type EngineEvent, type NodeId, type QuestionId } from '@starling/gossip';
+import { BoundedMap, type EngineEvent, type NodeId, type QuestionId, TokenBucket } from '@starling/gossip';
 import type { KnownNetwork } from '@starling/telemetry/feature';
 import type { Needs } from '../../core/feature/needs.ts';
 import { receiptLimits, receiptsKind } from '../common/receipts-record.ts';
@@ -48,6 +50,10 @@ const timeoutMs = 4_000;
 const retryMs = { first: 5_000, longest: 300_000 } as const;
 /** A sender of release 0.10.0 cannot compare, so the next senders are asked in its place, up to this number. */
 const maxAskedSenders = 3;
+/** With this question, a running sender has left five questions unanswered for 155 s. Its address then counts as different. */
+const doubtfulAttempt = 6;
+/** Each answer lets the asker test one guessed address. An honest sender asks once per address after each start. */
+const answerRate = { perSecond: 1 / 60, burst: 32 } as const;
 const maxInquiries = 1_024;
 /** The questions about series have the positive tickets below this number, and the handover has the negative tickets. */
 const firstTicket = 2 ** 48;
@@ -59,6 +65,7 @@ export class ChecksumConflicts {
   readonly #context: Context;
   readonly #inquiries = new BoundedMap<string, Inquiry>(maxInquiries);
   readonly #open = new Map<number, { readonly inquiry: Inquiry; readonly comparison: Comparison }>();
+  readonly #answerBudgets = new BoundedMap<NodeId, TokenBucket>(maxInquiries);
   #nextTicket = firstTicket;
   #isDue = true;
 
@@ -78,7 +85,7 @@ export class ChecksumConflicts {
     if (event.type === 'question-ended') this.#open.delete(event.ticket);
     if (event.type !== 'answer-received') return;
     const open = this.#open.get(event.ticket);
-    if (open !== undefined) open.inquiry.verdict = open.comparison.verdictOf(event.payload);
+    if (open !== undefined) open.inquiry.verdict ??= open.comparison.verdictOf(event.payload);
   }
 
   /** Asks the questions that are due, and returns true if a checksum has changed. Call this method every few seconds. */
@@ -94,7 +101,6 @@ export class ChecksumConflicts {
         sink,
         others.filter((other) => serverOf(other) === serverOf(sink)),
       );
-      this.#isDue ||= checksum === undefined;
       hasChanged ||= checksum !== undefined && checksum !== sink.checksum;
       sink.checksum = checksum ?? sink.checksum;
     }
@@ -117,14 +123,16 @@ export class ChecksumConflicts {
   /** Returns the first checksum that no other address has, or undefined while an answer is awaited. */
   #findChecksum(sink: OwnSink, others: readonly OtherSink[]): number | undefined {
     const siblings = this.sinks.filter((own) => own !== sink && serverOf(own) === serverOf(sink));
+    const raisedBy = (sink.checksum - sink.configuredChecksum + checksumCount) % checksumCount;
     for (let step = 0; step < checksumCount; step++) {
       const checksum = (sink.configuredChecksum + step) % checksumCount;
       if (siblings.some((own) => own.checksum === checksum || own.configuredChecksum === checksum)) continue;
-      const verdict = this.#compare(
-        sink,
-        others.filter((other) => other.checksum === checksum),
-      );
-      if (verdict !== 'different') return verdict === undefined ? undefined : checksum;
+      const holders = others.filter((other) => other.checksum === checksum);
+      if (holders.length === 0) return checksum;
+      const verdict = this.#compare(sink, holders);
+      if (verdict === undefined) return undefined;
+      // A sender that has left a checksum returns to its holders only if they prove to have the same address.
+      if (verdict === 'equal' || (verdict === 'unable' && step >= raisedBy)) return checksum;
     }
     return sink.checksum;
   }
@@ -138,7 +146,11 @@ export class ChecksumConflicts {
       // The verdict about an absent sender stays, so that an outage changes no checksum.
       if (inquiry.verdict === undefined && holder.sender.state !== 'alive') continue;
       this.#inquiries.set(key, inquiry);
-      if (inquiry.verdict === undefined) this.#ask(inquiry, sink, holder);
+      if (inquiry.verdict === undefined) {
+        this.#isDue = true;
+        this.#ask(inquiry, sink, holder);
+        return inquiry.attempts >= doubtfulAttempt ? 'different' : undefined;
+      }
       if (inquiry.verdict !== 'unable') return inquiry.verdict;
       if (++unableCount === maxAskedSenders) break;
     }
@@ -158,12 +170,16 @@ export class ChecksumConflicts {
 
   /** Each answer tests one address, so only a member that has published a destination on the same server gets an answer. */
   #answer(id: QuestionId, payload: Uint8Array): void {
-    const { network, questions } = this.#context;
+    const { clock, network, questions } = this.#context;
     const question = decodeComparisonQuestion(payload);
     const sink = this.sinks.find(({ name }) => name.slice(0, receiptLimits.maxSinkNameBytes) === question?.name);
-    if (question === null || sink === undefined) return;
+    if (question === null || sink === undefined || sink.isNamed === true) return;
     if (network.record(receiptsKind, id.asker)?.sinks.some((other) => serverOf(other) === serverOf(sink)) !== true)
       return;
+    const nowMs = clock.now().monotonicMs;
+    const budget = this.#answerBudgets.get(id.asker) ?? new TokenBucket(answerRate.perSecond, answerRate.burst, nowMs);
+    this.#answerBudgets.set(id.asker, budget);
+    if (!budget.tryTake(1, nowMs)) return;
     const answer = answerComparison(question, sink.url());
     if (answer !== null) questions.answer(id, answer);
   }
