@@ -212,3 +212,35 @@ it.for([122, 148])('a hang of %i s without a checked victim ends with the next s
     expect(fleetMsOf(hang?.end) - endMs).toBeLessThanOrEqual(15_000);
   }
 });
+
+it('a past moment has the maintenance window and the mute of its time, also on a node that was off', async () => {
+  const windows = { backup: { from: '00:02', to: '00:03', timezone: 'UTC' } };
+  const fleet = await Fleet.start({ machines: hosts(4), warmUp: '30s' });
+  await fleet.apply({ windows });
+  fleet.machine('host-4').cutPower();
+  await fleet.run(100_000 - fleet.nowMs);
+  fleet.machine('host-3').node.stop();
+  await fleet.run(210_000 - fleet.nowMs);
+  await fleet.apply({ mutes: { gone: { rule: 'missing', machine: 'host-4' } } });
+  await fleet.run('50s');
+  fleet.machine('host-3').node.start();
+  await fleet.run('50s');
+  const expectPast = async (): Promise<void> => {
+    for (const from of ['host-1', 'host-3']) {
+      const states = [];
+      for (const atMs of [90_000, 150_000, 195_000, 240_000]) {
+        const query = { at: new Date(epochMs + atMs).toISOString() };
+        const { findings = [] } = await fleet.api('listNodes', { from, query });
+        for (const { name, silence, isQuiet = false } of findings)
+          if (name === 'host-4') states.push(`${silence?.id ?? 'none'} ${isQuiet}`);
+      }
+      expect(states, from).toEqual(['none false', 'window:backup false', 'none false', 'mute:gone true']);
+    }
+  };
+  await expectPast();
+  await fleet.apply({});
+  await fleet.run('30s');
+  fleet.machine('host-1').node.restart();
+  await fleet.run('20s');
+  await expectPast();
+});

@@ -202,7 +202,7 @@ async function connect(
   await start.resources();
   await start.revocations({ noteLapse, isRevoked, setRevoked: node.setRevoked });
   await start.seeds({ noteLapse });
-  await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked, handOver });
+  evaluator.consult(await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked, handOver }));
   await start.traces();
   await start.trail();
   await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });

@@ -1,9 +1,8 @@
 /** Reconstructs the findings of a past moment from the incident log. */
 import { groupByEach } from '@starling/contract';
-import { type Finding, muteNameOf, type Silence, sortFindings } from '@starling/monitor/api';
-import { attachSilences, windowIdPrefix } from './alerting/silences/findings.ts';
-import { withCurrentRules } from './alerting/silences/former-rules.ts';
+import { type Finding, sortFindings } from '@starling/monitor/api';
 import { finderViewOf, type NetworkSnapshot, withText } from './core/findings/finder.ts';
+import { withoutQuietReason } from './core/findings/quiet.ts';
 import { mergeLostPlaces } from './members/presence/lost-places.ts';
 import { findingsOf } from './status-findings.ts';
 import { endOf, type LoggedIncident } from './core/incidents/incident.ts';
@@ -12,12 +11,12 @@ import { isSameProblem } from './recorded-incidents.ts';
 /**
  * Returns the findings that were active at a past moment: from this node's incident log, and from the other nodes'
  * published histories for anything that this node did not see.
- * @param silences the silences that were in force at that moment
+ * @param withSilences attaches the silences that were in force at that moment
  */
 export function pastFindings(
   past: NetworkSnapshot,
   incidents: readonly LoggedIncident[],
-  silences: readonly Silence[] = [],
+  withSilences: (findings: readonly Finding[]) => readonly Finding[] = (findings) => findings,
 ): Finding[] {
   const atMs = Date.parse(past.asOf.time);
   const open = incidents.filter((incident) => incident.startMs <= atMs && atMs < endOf(incident));
@@ -27,7 +26,7 @@ export function pastFindings(
     finding.subject.nodes.some((node) => byNode.get(node)?.some((observed) => isSameProblem(observed, finding)));
   const recorded = mergeLostPlaces(findingsOf(past), finderViewOf(past));
   const findings = [...byKey.values(), ...recorded.filter((finding) => !isObserved(finding))];
-  return sortFindings(attachSilences(findings, withCurrentRules(silences, findings), past.nodes));
+  return sortFindings(withSilences(findings));
 }
 
 function findingAt(incident: LoggedIncident, atMs: number): Finding {
@@ -37,10 +36,9 @@ function findingAt(incident: LoggedIncident, atMs: number): Finding {
     causeSince: _since,
     acknowledged: _acknowledged,
     unacknowledged: _withdrawn,
-    silence,
+    silence: _silence,
     ...finding
-  } = incident.finding;
-  const isOfPolicy = muteNameOf(incident.finding) !== null || silence?.id.startsWith(windowIdPrefix) === true;
+  } = withoutQuietReason(incident.finding, 'muted');
   const isEarlier = ({ time }: { readonly time: string }): boolean => Date.parse(time) <= atMs;
   const [acknowledged] = acknowledgements
     .filter(isEarlier)
@@ -53,7 +51,6 @@ function findingAt(incident: LoggedIncident, atMs: number): Finding {
     severity,
     evidence,
     since: new Date(startMs).toISOString(),
-    ...(isOfPolicy && silence && { silence }),
     ...(acknowledged && { acknowledged }),
   };
 }

@@ -26,8 +26,6 @@ import { withQuietIf } from '../../core/findings/quiet.ts';
 export const announcementCause = 'silenced-everywhere';
 /** The kind of finding that tells of a new mute. Nothing can mute this finding. */
 export const muteAnnouncementCause = 'mute-added';
-/** The id of the silence of a maintenance window begins with this text. */
-export const windowIdPrefix = 'window:';
 
 type Selector = Pick<Silence, 'node' | 'label' | 'rule'> & {
   readonly on?: NodeSelector;
@@ -75,7 +73,7 @@ export function openWindowsOf(windows: readonly MaintenanceWindow[], nowMs: numb
     if (span === null) return [];
     const name = printable(window.name);
     const mute = {
-      id: `${windowIdPrefix}${name}`,
+      id: `window:${name}`,
       since: new Date(span.startMs).toISOString(),
       until: new Date(span.endMs).toISOString(),
       reason: `maintenance window ${name}`,

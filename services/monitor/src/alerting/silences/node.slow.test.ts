@@ -65,7 +65,7 @@ async function start(files = new Map<string, string>(), signer = createSigner())
     },
     new MemoryDirectory(new VirtualTime(), files),
   );
-  const policy = { checks: [{ name: 'blog' }] } as unknown as PolicyInForce;
+  const policy = { checks: [{ name: 'blog' }], windows: [], mutes: [] } as unknown as PolicyInForce;
   const feature = await silencesFeature.start({
     ...context,
     policy: () => policy,

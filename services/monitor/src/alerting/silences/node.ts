@@ -24,9 +24,10 @@ import { readQueryTime } from '@starling/telemetry/view';
 import { settingNames } from '../../manifest.ts';
 import { findingKinds } from '../../core/findings/finding-kinds.ts';
 import { rulesKind } from '../../core/rules/rules-record.ts';
-import type { Feature, FeatureContext } from '../../core/feature/feature.ts';
+import type { FeatureContext, Provider } from '../../core/feature/feature.ts';
 import type { Needs } from '../../core/feature/needs.ts';
 import { currentViewOf, type Finder } from '../../core/findings/finder.ts';
+import type { PastSilencer } from '../../core/findings/findings.ts';
 import { agreedEntrances } from '../../records/entrances/agreed.ts';
 import { allFormerNamesOf } from '../../records/entrances/former-names.ts';
 import { majorityClockOf } from '@starling/telemetry/feature';
@@ -34,7 +35,7 @@ import { replicateMemberEntries } from '../../core/replicated/member-entries.ts'
 import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.ts';
 import { MuteAnnouncements, SilenceAnnouncements } from './announcements.ts';
 import { watchForClockJump } from './clock-jumps.ts';
-import { attachSilences, endlessSilencesOf, openWindowsOf, silencesOf } from './findings.ts';
+import { attachSilences, endlessSilencesOf, type Mute, openWindowsOf, silencesOf } from './findings.ts';
 import { withCurrentRules } from './former-rules.ts';
 import { cancellationsFile, OwnCancellations } from './own-cancellations.ts';
 import { describeEntry, encodeSilence, silencesKind } from './record.ts';
@@ -55,8 +56,9 @@ const settings = {
 type OwnNeeds = Needs<'policy' | 'noteLapse' | 'findings' | 'problems' | 'exceptions' | 'isRevoked' | 'handOver'>;
 type Context = FeatureContext & OwnNeeds;
 
-export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
+export const silencesFeature: Provider<typeof settings, OwnNeeds, { readonly withPastSilences: PastSilencer }> = {
   settings,
+  fallbacks: { withPastSilences: (findings) => findings },
   start: async (ownContext) => {
     const context = { ...ownContext, clock: majorityClockOf(ownContext.clock) };
     const cancellations = new OwnCancellations(context.self.id, await context.state(cancellationsFile));
@@ -73,7 +75,7 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
     });
     cancellations.missingIn(replica.entries());
     confirmStoredSilences(context, replica);
-    const { clock, scheduler, policy } = context;
+    const { clock, scheduler } = context;
     const begun = (): Silence[] => silencesOf(replica.entries(), context.isRevoked, clock.now().wallMs);
     // Acknowledgements correct the clock themselves, because the starts of findings are by this machine's clock.
     const acknowledgements = new Acknowledgements(
@@ -82,13 +84,20 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
       (draft) => put(context, replica, draft),
     );
     scheduler.every(acknowledgementCheckMs, () => acknowledgements.maintain());
+    const policySilences = watchPolicySilences(context, silenceLog);
     keepSilenceLog(context, silenceLog, replica);
     return {
+      offers: {
+        withPastSilences: (findings, { asOf, nodes }) => {
+          const atMs = asMajorityTime(context, Date.parse(asOf.time));
+          const silences = [...silenceLog.at(atMs), ...silenceLog.policySilencesAt(atMs)];
+          return attachSilences(findings, withCurrentRules(silences, findings), nodes);
+        },
+      },
       ...(context.settings.announcesSilences && { findings: startAnnouncements(context, begun) }),
       review: (findings, { nodes }) => {
         if (findings.length === 0) return findings;
-        const windows = openWindowsOf(policy()?.windows ?? [], clock.now().wallMs);
-        const silences = [...begun(), ...windows, ...endlessSilencesOf(policy()?.mutes ?? [])];
+        const silences = [...begun(), ...policySilences()];
         return acknowledgements.attach(
           attachSilences(findings, withCurrentRules(silences, findings), nodes, context.exceptions),
         );
@@ -102,6 +111,22 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
     };
   },
 };
+
+/** Returns a function that lists the open maintenance windows and the mutes of the policy, and notes them in the log. */
+function watchPolicySilences({ clock, scheduler, policy }: Context, log: SilenceLog): () => Mute[] {
+  let seen = { version: policy()?.version, sinceMs: clock.now().wallMs };
+  const list = (): Mute[] => {
+    const present = policy();
+    if (present === null) return [];
+    const { wallMs } = clock.now();
+    if (present.version !== seen.version) seen = { version: present.version, sinceMs: wallMs };
+    const silences = [...openWindowsOf(present.windows, wallMs), ...endlessSilencesOf(present.mutes)];
+    log.observePolicy(silences, seen.sinceMs, wallMs);
+    return silences;
+  };
+  scheduler.every(acknowledgementCheckMs, () => void list());
+  return list;
+}
 
 function keepSilenceLog({ clock, scheduler, handOver, isRevoked }: Context, log: SilenceLog, replica: Replica): void {
   // A revocation ends a silence without a change of the replicated entries.
@@ -198,16 +223,19 @@ function silenceHandlers(context: Context, replica: Replica, silenceLog: Silence
 }
 
 /** @throws ProblemError */
-function pastSilences({ network, clock }: Context, log: SilenceLog, at: string): SilencesResponse {
-  const asOf = network.asOf();
-  const ownNowMs = Date.parse(asOf.time);
-  const atMs = readQueryTime('at', at, { nowMs: ownNowMs, maxAgeMs: dayMs });
-  // The moment is given by the clock of this node, and the silences by the clocks of most nodes.
-  const silences = log.at(atMs + clock.now().wallMs - ownNowMs);
+function pastSilences(context: Context, log: SilenceLog, at: string): SilencesResponse {
+  const asOf = context.network.asOf();
+  const atMs = readQueryTime('at', at, { nowMs: Date.parse(asOf.time), maxAgeMs: dayMs });
+  const silences = log.at(asMajorityTime(context, atMs));
   return {
     asOf: { node: asOf.node, name: asOf.name, time: new Date(atMs).toISOString() },
     silences: silences.map((silence) => ({ ...silence, findings: [] })),
   };
+}
+
+/** A past moment is given by the clock of this node, and the silences by the clocks of most nodes. */
+function asMajorityTime({ network, clock }: Context, ownMs: number): number {
+  return ownMs + clock.now().wallMs - Date.parse(network.asOf().time);
 }
 
 function knownRuleNames({ network, findings, policy }: Context): Set<string> {

@@ -20,7 +20,7 @@ import { ProblemTracker } from '../incidents/tracker.ts';
 import { watchedChecksOf } from '../policy/removed-check.ts';
 import type { ReviewStage, RunningFeature } from '../feature/feature.ts';
 import type { FindingResults, Needs } from '../feature/needs.ts';
-import { currentViewOf, type Finder, type FinderView, runFinders } from './finder.ts';
+import { currentViewOf, type Finder, type FinderView, type NetworkSnapshot, runFinders } from './finder.ts';
 import { isAbsence, kindOf } from './finding-kinds.ts';
 import { allExceptions, type ExceptionSwitch } from './exceptions.ts';
 import { ViewTracker } from './view-tracker.ts';
@@ -32,6 +32,9 @@ type FindingSource = Pick<
 >;
 
 type Annotator = (findings: readonly Finding[], view: FinderView) => readonly Finding[];
+
+/** Attaches to the findings of a past moment the silences, maintenance windows and mutes that were in force then. */
+export type PastSilencer = (findings: readonly Finding[], past: NetworkSnapshot) => readonly Finding[];
 
 /** The pure functions through which the core uses the records of features without knowing these records. */
 export interface RecordAdvisers {
@@ -51,6 +54,7 @@ interface Advisers extends Needs<'policy' | 'rule' | 'removalOf'>, RecordAdviser
   readonly isAnnounced: (finding: Finding) => boolean;
   /** The only finder that runs while the evaluation is on hold. */
   readonly findWhileHeld: Finder;
+  readonly withPastSilences: PastSilencer;
 }
 
 const unchanged: Annotator = (findings) => findings;
@@ -251,6 +255,10 @@ export class Findings {
   incidents(): readonly LoggedIncident[] {
     this.recent();
     return this.log.incidents;
+  }
+
+  withPastSilences(findings: readonly Finding[], past: NetworkSnapshot): readonly Finding[] {
+    return this.#advisers.withPastSilences?.(findings, past) ?? findings;
   }
 
   #onStateChanged(): void {
