@@ -160,7 +160,7 @@ export const stages: readonly Stage[] = [
     name: 'returns',
     isInGate: false,
     hangMinutes: 30,
-    steps: [{ projects: ['long-processes'], filters: ['same-past', 'receivers'], workers: 3 }],
+    steps: [{ projects: ['long-processes'], filters: ['same-past', 'receivers', 'lone-host'], workers: 3 }],
   },
   {
     name: 'bench',

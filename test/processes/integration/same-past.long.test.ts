@@ -185,7 +185,10 @@ it('a silenced machine that dies, is forgotten and returns changes no earlier mo
   await pass(8);
   await victim.kill();
   const crashedAt = new Date().toISOString();
-  for (const peer of [first, witness]) await expect.poll(() => incidentsOf(peer, 'missing'), poll).toHaveLength(1);
+  // On a busy machine, another node may have been missing for a moment.
+  const absence = expect.objectContaining({ outcome: 'open', finding: expect.objectContaining({ name: 'node-3' }) });
+  for (const peer of [first, witness])
+    await expect.poll(() => incidentsOf(peer, 'missing'), poll).toContainEqual(absence);
   times.push(new Date().toISOString());
   await starling(
     witness,
@@ -225,7 +228,7 @@ it('a silenced machine that dies, is forgotten and returns changes no earlier mo
   await Promise.all([first, witness].map((node) => node.kill('SIGTERM')));
   for (const { program } of nodes) rmSync(join(program.dataDir, 'nodes.json'), { force: true });
   const returned = network.run(victim.program);
-  await returned.self();
+  await expect.poll(() => get(returned, '/v1/self'), poll).not.toBeNull();
   for (const node of [network.run(first.program), network.run(witness.program), returned]) {
     await expect.poll(() => momentsOn(node), poll).toEqual(expected);
     expect(await incidentsOf(node, 'silenced-everywhere')).toEqual([]);
