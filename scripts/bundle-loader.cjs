@@ -63,8 +63,8 @@ function requireFromChunk(id) {
   return chunk.exports;
 }
 
-/** Runs the service's `main.ts`, and returns its exports. */
-exports.load = () => requireFromChunk('./bundle-main.js');
+/** Runs the service's `main.ts` or a further entry, and returns its exports. */
+exports.load = (entry = 'main') => requireFromChunk(`./bundle-${entry}.js`);
 
 /** Writes a cache for each chunk that is loaded from now on. A cache contains the functions that have run by the exit. */
 exports.writeCodeCacheAtExit = () => {

@@ -6,9 +6,11 @@
  * `dist/bundle.js` starts the service. The code is in the chunks `dist/bundle-*.js`, which `bundle-loader.cjs` loads on
  * first use. The chunks are CommonJS, because `node:vm` has no stable way to give an ES module a code cache.
  *
+ * A file `NAME.entry.ts` is a further entry, which a script outside the bundle gets from `load('NAME')` of that loader.
+ *
  * The binaries of the QUIC library stay outside, as the only dependencies of the npm package.
  */
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'vite';
 import { bundleLibrary } from './bundle-library.ts';
@@ -41,6 +43,9 @@ async function bundleProgram(): Promise<void> {
 }
 
 async function buildChunks(): Promise<void> {
+  const entries = globSync(join('src', '**', '*.entry.ts')).map(
+    (path) => [basename(path, '.entry.ts'), join(folder, path)] as const,
+  );
   await build({
     configFile: false,
     root,
@@ -58,7 +63,7 @@ async function buildChunks(): Promise<void> {
       rolldownOptions: {
         // On a busy computer, the bundler would warn about the time of its plugins, which a user cannot change.
         checks: { bundlerTimings: false },
-        input: { main: join(folder, 'src', 'main.ts') },
+        input: { main: join(folder, 'src', 'main.ts'), ...Object.fromEntries(entries) },
         external: (id, importer = '') => unusedByFastify.includes(id) && importer.includes('/node_modules/fastify/'),
         // The Kubernetes client has 970 modules. Without this, the bundle would load all of them.
         treeshake: { moduleSideEffects: (id) => (id.includes('/@kubernetes/client-node/') ? false : undefined) },

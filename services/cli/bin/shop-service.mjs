@@ -3,7 +3,8 @@
  * the database counts the requests as orders. The environment has NAME, ADDRESS, PORT and the URLs of the UPSTREAMS. While
  * the FAULT_FILE contains `hang` or `fail`, the service leaves its requests unanswered, or answers them with an error.
  * With `checkout`, only that path fails. The service that has an ACCESS_LOG writes that log, and has visitors.
- * The service that has a NETWORK_DIR joins the Starling network through the library, and publishes two numbers.
+ * The service that has a NETWORK_DIR joins the Starling network through the library. It publishes two numbers, and the
+ * durations of its requests from a registry of prom-client.
  */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -21,6 +22,10 @@ const timeoutMs = 20_000;
 const visitedPaths = ['/', '/products', '/', '/products', '/checkout'];
 const visitIntervalMs = 500;
 const maxLoggedRequests = 10_000;
+/** In seconds. The requests of a working shop take a few milliseconds. */
+const buckets = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+/** @type {import('prom-client').Histogram | undefined} */
+let durations;
 let orders = 0;
 let loggedRequests = 0;
 let acceptedOrders = 0;
@@ -53,8 +58,21 @@ async function placeOrder(path) {
 }
 
 /** @param {import('node:http').ServerResponse} response */
+function routeOf({ req: request }) {
+  return visitedPaths.find((known) => known === request.url) ?? '/health';
+}
+
+/**
+ * As in nginx, a request whose client has given up has the status 499.
+ * @param {import('node:http').ServerResponse} response
+ */
+function statusOf({ statusCode, writableEnded }) {
+  return writableEnded ? statusCode : 499;
+}
+
+/** @param {import('node:http').ServerResponse} response */
 async function answer(response) {
-  const path = visitedPaths.find((known) => known === response.req.url) ?? '/health';
+  const path = routeOf(response);
   const fault = await readFile(FAULT_FILE, 'utf8').catch(() => '');
   if (fault === 'hang') return;
   if (fault === 'fail') {
@@ -73,12 +91,13 @@ async function answer(response) {
  * Writes a line in the format `combined`, and empties the log now and then.
  * @param {import('node:http').ServerResponse} response
  */
-function logAccess({ req: request, statusCode, writableEnded }) {
+function logAccess(response) {
+  const { req: request } = response;
   if (loggedRequests++ % maxLoggedRequests === 0) writeFileSync(ACCESS_LOG, '');
   const [line, program] = [`GET ${request.url}`, request.headers['user-agent'] ?? '-'].map((text) =>
     JSON.stringify(text),
   );
-  const status = writableEnded ? statusCode : 499;
+  const status = statusOf(response);
   appendFileSync(ACCESS_LOG, `127.0.0.1 - - [${new Date().toISOString()}] ${line} ${status} 0 "-" ${program}\n`);
 }
 
@@ -102,6 +121,8 @@ createServer({ keepAliveTimeout: 60_000 }, (_request, response) => {
   if (ACCESS_LOG !== '') response.on('close', () => logAccess(response));
   openRequests += 1;
   response.on('close', () => (openRequests -= 1));
+  const endTimer = durations?.startTimer();
+  response.on('close', () => endTimer?.({ route: routeOf(response), status: statusOf(response) }));
   void answer(response);
 }).listen(Number(PORT), ADDRESS, () => log(`${NAME} listens at ${ADDRESS}:${PORT}`));
 
@@ -114,6 +135,18 @@ async function publishNumbers() {
   const network = await startNetwork({ dir: NETWORK_DIR, ephemeral: true, onError: (error) => log(error.message) });
   network.metric('shop_orders', { type: 'counter', unit: '{order}' }, () => acceptedOrders);
   network.metric('shop_open_requests', { type: 'gauge', unit: '{request}' }, () => openRequests);
+  const { Histogram, Registry } = /** @type {typeof import('../src/monitor/demo/shop-packages.entry.ts')} */ (
+    root('./services/cli/dist/bundle.cjs').load('shop-packages')
+  );
+  const registry = new Registry();
+  durations = new Histogram({
+    name: 'http_request_duration_seconds',
+    help: 'Durations of the requests',
+    labelNames: ['route', 'status'],
+    buckets,
+    registers: [registry],
+  });
+  network.metricsFrom(registry);
 }
 
 if (NETWORK_DIR !== '') publishNumbers().catch((error) => log(`The shop publishes no numbers: ${error.message}`));
