@@ -1,6 +1,11 @@
 /** Requests for the series that the machines keep. Each request makes the shown node ask other machines. */
-import { earlyAnswerHeader, type SeriesListResponse, type SeriesResponse } from '@starling/contract';
-import { type GatewayApiError, isNotFound, request, urlOf } from './rest.ts';
+import {
+  earlyAnswerHeader,
+  ignoredParameterOf,
+  type SeriesListResponse,
+  type SeriesResponse,
+} from '@starling/contract';
+import { GatewayApiError, isNotFound, request, urlOf } from './rest.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
@@ -34,11 +39,26 @@ function send<Answer>(url: string, headers: Fields): Promise<Answer | null> {
   });
 }
 
-export const fetchSeries = (
+/** Rejects if a node of an earlier release has answered with a rate in place of a quantile or a share. */
+export async function fetchSeries(
   from: string | null,
   fields: Fields,
   onEarly?: (answer: SeriesResponse) => void,
-): Promise<SeriesResponse | null> => ask('/v1/series/values', from, fields, onEarly);
+): Promise<SeriesResponse | null> {
+  const checked = (answer: SeriesResponse): SeriesResponse => {
+    const query = { quantile: fields['quantile'] || undefined, share: fields['share'] || undefined };
+    const reason = ignoredParameterOf(query, answer);
+    if (reason !== undefined) throw new GatewayApiError(reason);
+    return answer;
+  };
+  const answer = await ask<SeriesResponse>(
+    '/v1/series/values',
+    from,
+    fields,
+    onEarly && ((early) => onEarly(checked(early))),
+  );
+  return answer && checked(answer);
+}
 
 export const fetchSeriesList = (
   from: string | null,

@@ -30,6 +30,9 @@ export interface PageState {
   readonly statistic: 'max' | null;
   /** How the series of a line combine; null: as is usual for the metric. */
   readonly combine: 'sum' | 'mean' | null;
+  /** The quantiles of a histogram, or the labels whose share is drawn; null: the values themselves. */
+  readonly quantile: string | null;
+  readonly share: string | null;
   readonly sort: Sort;
   readonly search: string;
   /** The gateway target whose view is shown; null: the designated one. */
@@ -61,7 +64,10 @@ function parsePeriod(text: string): Period | null {
 
 function parseChart(
   fields: URLSearchParams,
-): Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine' | 'range' | 'zoom'> {
+): Pick<
+  PageState,
+  'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine' | 'quantile' | 'share' | 'range' | 'zoom'
+> {
   // Not shortened, because ids and filters with attributes are long.
   const whole = (name: string): string | null => fields.get(name) || null;
   return {
@@ -71,6 +77,8 @@ function parseChart(
     on: whole('on'),
     statistic: whole('statistic') === 'max' ? 'max' : null,
     combine: (['sum', 'mean'] as const).find((name) => name === whole('combine')) ?? null,
+    quantile: whole('quantile'),
+    share: whole('share'),
     range: chartRangeNames.find((name) => name === whole('range')) ?? null,
     zoom: parsePeriod(whole('zoom') ?? ''),
   };
@@ -118,6 +126,8 @@ export function formatQuery({ pastMs, sort, ...state }: PageState, extension?: A
     on: state.on,
     statistic: state.statistic,
     combine: state.combine,
+    quantile: state.quantile,
+    share: state.share,
     zoom: state.zoom && `${formatTime(state.zoom.fromMs)}..${formatTime(state.zoom.toMs)}`,
     sort: sortText === defaultSort.column ? null : sortText,
     at: pastMs === null ? null : formatTime(pastMs),

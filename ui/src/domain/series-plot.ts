@@ -6,6 +6,7 @@ import {
   isRatio,
   labelsInService,
   type MetricInfo,
+  percentileName,
   printable,
   replicaOfProgram,
   type SeriesResponse,
@@ -44,6 +45,35 @@ export function datedSeries(response: SeriesResponse, period: Period, readAtMs: 
   return { response, period, fromMs };
 }
 
+/** Returns true for a quantile or a share. Such values neither add up nor average, so they have no stack and no mean. */
+export function isDerived({ quantile, share }: SeriesResponse): boolean {
+  return quantile !== undefined || share !== undefined;
+}
+
+/**
+ * Joins the answers for several quantiles of one line into one answer with a line for each quantile. The last answer gives
+ * the steps, because a minute may have ended between two requests.
+ */
+export function joinedQuantiles(answers: readonly DatedSeries[]): DatedSeries | null {
+  const last = answers.at(-1);
+  if (last === undefined || answers.length === 1) return last ?? null;
+  const {
+    from,
+    stepSeconds,
+    lines: [{ values: steps } = { values: [] }],
+  } = last.response;
+  const lines = answers.flatMap(({ response }) => {
+    const stepOf = (step: number): number =>
+      Math.floor(((Date.parse(from) - Date.parse(response.from)) / 1_000 + step * stepSeconds) / response.stepSeconds);
+    return response.lines.map(({ series, values }) => ({
+      name: percentileName(response.quantile ?? 0),
+      series,
+      values: steps.map((_, step) => values[stepOf(step)] ?? null),
+    }));
+  });
+  return { ...last, response: { ...last.response, lines } };
+}
+
 /** Returns the end of the last step on the page clock. A node of release 0.10.0 does not name that end. */
 function endOfSteps({ response, period, fromMs }: DatedSeries): number {
   return response.to === undefined ? period.toMs : fromMs + Date.parse(response.to) - Date.parse(response.from);
@@ -70,7 +100,9 @@ export function describeLastStep(dated: DatedSeries, nowMs: number): string {
   const step = lastKnownStepOf(dated.response);
   const fromMs = dated.fromMs + 1_000 * stepSeconds * step;
   const toMs = Math.min(fromMs + 1_000 * stepSeconds, endOfSteps(dated));
-  return step === -1 ? '' : `${statistic === 'max' ? 'Peak' : 'Mean'} ${formatPeriod(fromMs, toMs, nowMs)}`;
+  if (step === -1) return '';
+  const period = formatPeriod(fromMs, toMs, nowMs);
+  return isDerived(dated.response) ? period : `${statistic === 'max' ? 'Peak' : 'Mean'} ${period}`;
 }
 
 /** Lets the period begin at the first value, if more than a quarter of the chart would otherwise be empty. */
@@ -96,7 +128,7 @@ export function emptyPlot(title: string): PlotContent {
 }
 
 export function plotOfSeries({ response, period, fromMs }: DatedSeries, title: string, marks: PlotMarks): PlotContent {
-  const { metric, by, stepSeconds, rest } = response;
+  const { stepSeconds, rest } = response;
   const titled = titledLines(response);
   // Colours follow the names, so that two lines keep their colours when one overtakes the other.
   const names = titled.slice(0, response.lines.length).map(({ name }) => name);
@@ -107,22 +139,26 @@ export function plotOfSeries({ response, period, fromMs }: DatedSeries, title: s
   });
   const known = lines.flatMap(({ values }) => values).filter((value) => value !== null);
   const timesMs = timesOf({ fromMs, stepMs: 1_000 * stepSeconds, values: (response.lines[0] ?? rest)?.values ?? [] });
-  // A threshold applies to each line, so a stack would seem to cross it.
-  const addsUp =
-    metric.combine === 'sum' && metric.isMeaningUnknown !== true && by !== 'machine' && response.statistic === 'mean';
   return {
     ...emptyPlot(title),
     chart: chartOf(response, title),
     period,
     timesMs: timesMs.map((atMs) => Math.min(atMs, period.toMs)),
     lines,
-    isStacked: addsUp && lines.length > 1 && marks.threshold === null && known.every((value) => value >= 0),
+    // A threshold applies to each line, so a stack would seem to cross it.
+    isStacked: addsUp(response) && lines.length > 1 && marks.threshold === null && known.every((value) => value >= 0),
     thresholds: marks.threshold === null ? [] : [marks.threshold],
     bands: [...marks.bands, ...incompleteBandsOf(response, fromMs)].filter(
       (band) => band.toMs >= period.fromMs && band.fromMs <= period.toMs,
     ),
     ticks: marks.ticks.filter(({ atMs }) => atMs >= period.fromMs && atMs <= period.toMs),
   };
+}
+
+function addsUp(response: SeriesResponse): boolean {
+  const { metric, by, statistic } = response;
+  const isSum = metric.combine === 'sum' && metric.isMeaningUnknown !== true && statistic === 'mean';
+  return isSum && by !== 'machine' && !isDerived(response);
 }
 
 /** Shades the steps that lack values. A machine that is lacking throughout is only named below the chart. */
@@ -154,7 +190,9 @@ function lackingAt({ incomplete, from, stepSeconds }: SeriesResponse, step: numb
   return [...new Set(incomplete.filter((span) => includesTime(span, atMs)).map(({ name }) => name))].sort();
 }
 
-function chartOf({ metric }: SeriesResponse, title: string): Chart {
+function chartOf({ metric, share }: SeriesResponse, title: string): Chart {
+  // The axis of a share reaches at least 1 %, so that one error among many requests does not fill the chart.
+  if (share !== undefined) return { ...emptyPlot(title).chart, name: 'ratio', unit: '1', minTop: 0.01 };
   const { unit } = metric;
   // With its name, CPU time would get the unit "% of a CPU", for which the axis has no room.
   const name = metric.name === checkUp ? 'ratio' : unit === 's/s' ? '' : metric.name;
@@ -172,9 +210,10 @@ export function stackedValues(lines: readonly Pick<PlotLine, 'values'>[]): (numb
 
 export type SummaryKind = 'Change' | 'Mean' | 'Peak';
 
-/** An amount, such as memory or a queue, is summed up by its change. A rate, a time or a share is summed up by its mean. */
-export function summaryKindOf({ metric, statistic }: SeriesResponse): SummaryKind {
-  if (statistic === 'max') return 'Peak';
+/** An amount, such as memory or a queue, is summed up by its change. A rate or a time is summed up by its mean. */
+export function summaryKindOf(response: SeriesResponse): SummaryKind {
+  const { metric, statistic } = response;
+  if (statistic === 'max' || isDerived(response)) return 'Peak';
   return metric.combine === 'sum' && !metric.unit.endsWith('/s') ? 'Change' : 'Mean';
 }
 

@@ -12,9 +12,21 @@ export interface SeriesQuestion {
   readonly node: string;
   readonly statistic: 'mean' | 'max';
   readonly combine: 'sum' | 'mean' | '';
+  /** A quantile of a histogram, such as `0.99`, or `usualQuantiles`. */
+  readonly quantile: string;
+  /** The labels of the events whose share is drawn, such as `status=5*`. */
+  readonly share: string;
 }
 
-export type ChartAddress = Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine'>;
+export type ChartAddress = Pick<
+  PageState,
+  'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine' | 'quantile' | 'share'
+>;
+
+/** Each of these quantiles gets a line, so their chart has no other grouping. */
+export const usualQuantiles = '0.5,0.9,0.99';
+/** The quantile of a chart that has a line for each value of a label. */
+export const tailQuantile = '0.99';
 
 export const serviceCpu = 'starling.service.cpu.time';
 export const serviceMemory = 'starling.service.memory.usage';
@@ -33,7 +45,7 @@ export function usualGroupingOf(metric: string): string {
 }
 
 /** The metric of an application opens with a line for each service. A gauge of a user opens with no line of several series. */
-export function firstGroupingOf({ name, labels, isMeaningUnknown, series, machines }: ListedSeriesMetric): string {
+function firstGroupingOf({ name, labels, isMeaningUnknown, series, machines }: ListedSeriesMetric): string {
   if (isBuiltIn(name)) return usualGroupingOf(name);
   const hasServices = labels.some((label) => label.name === 'service');
   if (isMeaningUnknown === true && series > (hasServices ? 1 : machines)) return eachSeries;
@@ -41,27 +53,65 @@ export function firstGroupingOf({ name, labels, isMeaningUnknown, series, machin
 }
 
 export function questionOf(metric: string, fields: Partial<SeriesQuestion> = {}): SeriesQuestion {
-  return { metric, by: usualGroupingOf(metric), filter: '', node: '', statistic: 'mean', combine: '', ...fields };
+  return {
+    metric,
+    by: usualGroupingOf(metric),
+    filter: '',
+    node: '',
+    statistic: 'mean',
+    combine: '',
+    quantile: '',
+    share: '',
+    ...fields,
+  };
+}
+
+/** Returns the chart with which a metric opens. A histogram opens with its percentiles, but mixes no two services. */
+export function firstQuestionOf(metric: ListedSeriesMetric, fields: Partial<SeriesQuestion> = {}): SeriesQuestion {
+  if (metric.isHistogram !== true) return questionOf(metric.name, { by: firstGroupingOf(metric), ...fields });
+  const hasSeveralServices = metric.labels.some(({ name, values }) => name === 'service' && values.length > 1);
+  const lines = hasSeveralServices
+    ? { by: 'service', quantile: tailQuantile }
+    : { by: 'none', quantile: usualQuantiles };
+  return questionOf(metric.name, { ...lines, ...fields });
+}
+
+/** Returns one question for each quantile of a chart, because a request has only one quantile. */
+export function singleQuestionsOf(question: SeriesQuestion): SeriesQuestion[] {
+  return question.quantile.split(',').map((quantile) => ({ ...question, quantile }));
+}
+
+/** Leaves out the fields that do not go together, which a node would reject. */
+export function consistentQuestion(question: SeriesQuestion): SeriesQuestion {
+  const { by, quantile, share } = question;
+  if (quantile + share === '') return question;
+  const drawn = quantile.includes(',') && (by !== 'none' || quantile !== usualQuantiles) ? tailQuantile : quantile;
+  return { ...question, statistic: 'mean', combine: '', quantile: share === '' ? drawn : '' };
 }
 
 /** The address may have the id of a metric, such as `system.disk.io{disk.io.direction="read"}`. */
 export function questionOfAddress(
   metricId: string,
-  { by, filter, on, statistic, combine }: Partial<ChartAddress>,
+  { by, filter, on, statistic, combine, quantile, share }: Partial<ChartAddress>,
   metrics: readonly ListedSeriesMetric[] = [],
 ): SeriesQuestion {
   const [, metric = '', labels = ''] = /^([^{(\s]*)(?:\{(.*)\})?/s.exec(metricId) ?? [];
   const listed = metrics.find(({ name }) => name === metric);
-  return questionOf(metric, {
-    by: by ?? (listed === undefined ? usualGroupingOf(metric) : firstGroupingOf(listed)),
+  const first = listed === undefined || by ? questionOf(metric) : firstQuestionOf(listed);
+  return consistentQuestion({
+    metric,
+    by: by ?? first.by,
     filter: [labels, filter].filter(Boolean).join(','),
     node: on ?? '',
     statistic: statistic ?? 'mean',
     combine: combine ?? '',
+    quantile: quantile ?? first.quantile,
+    share: share ?? '',
   });
 }
 
-export function addressOfQuestion({ metric, by, filter, node, statistic, combine }: SeriesQuestion): ChartAddress {
+export function addressOfQuestion(question: SeriesQuestion): ChartAddress {
+  const { metric, by, filter, node, statistic, combine, quantile, share } = question;
   return {
     metric,
     by: isBuiltIn(metric) && by === usualGroupingOf(metric) ? null : by,
@@ -69,6 +119,8 @@ export function addressOfQuestion({ metric, by, filter, node, statistic, combine
     on: node || null,
     statistic: statistic === 'max' ? statistic : null,
     combine: combine || null,
+    quantile: quantile || null,
+    share: share || null,
   };
 }
 
@@ -102,10 +154,7 @@ export function questionOfMatch(metric: ListedSeriesMetric, search: string): Ser
   const isMatched = (value: string): boolean =>
     words.some((word) => value.toLowerCase().includes(word) && !name.toLowerCase().includes(word));
   const label = labels.find(({ values }) => values.length > 0 && values.length <= 8 && values.every(isMatched));
-  return questionOf(name, {
-    by: firstGroupingOf(metric),
-    filter: label === undefined ? '' : filterOf(label.name, label.values),
-  });
+  return firstQuestionOf(metric, { filter: label === undefined ? '' : filterOf(label.name, label.values) });
 }
 
 /** Returns one question for each metric in a chart of a machine. Each series of the answer is a line of its own. */

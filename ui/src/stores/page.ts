@@ -12,7 +12,16 @@ import { type AddressFields, usePlugIn } from '../plug-in.ts';
 export type Theme = 'auto' | ColourScheme;
 
 const themeKey = 'starling.theme';
-const noChart: ChartAddress = { metric: null, by: null, filter: null, on: null, statistic: null, combine: null };
+const noChart: ChartAddress = {
+  metric: null,
+  by: null,
+  filter: null,
+  on: null,
+  statistic: null,
+  combine: null,
+  quantile: null,
+  share: null,
+};
 
 function storedTheme(): Theme {
   try {

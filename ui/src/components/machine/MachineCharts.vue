@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The charts of one machine, with one time range and one cursor. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
-import { isProgram, isReplica, type MetricInfo, printable } from '@starling/contract';
+import { filterOf, isProgram, isReplica, type MetricInfo, printable, replicaOfProgram } from '@starling/contract';
 import { formatSince, formatTimeOfDay } from '../../domain/format.ts';
 import {
   type ChartFacts,
@@ -15,6 +15,7 @@ import type { Chart } from '../../domain/machine-charts.ts';
 import { capacityOf } from '../../domain/machine-facts.ts';
 import type { KnownNode } from '../../domain/network-view.ts';
 import { isDown } from '../../domain/node-state.ts';
+import { isInCharts, requestChartsOf } from '../../domain/request-charts.ts';
 import { chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.ts';
 import { useChartWindow } from '../../stores/chart-window.ts';
 import { pageTimeMs } from '../../stores/clock.ts';
@@ -23,7 +24,9 @@ import { useNounOf } from '../../stores/member-noun.ts';
 import { useNetwork } from '../../stores/network.ts';
 import type { NodeDetails } from '../../stores/node-detail.ts';
 import { usePage } from '../../stores/page.ts';
+import { useMetricList } from '../../stores/series.ts';
 import RangeBar from '../metrics/RangeBar.vue';
+import RequestCharts from '../metrics/RequestCharts.vue';
 import ChangeList from './ChangeList.vue';
 import MachineChart from './MachineChart.vue';
 
@@ -68,6 +71,17 @@ const mayAsk = computed(() => (isRunning.value || isProgram(props.known.node)) &
 
 const history = useMachineHistory(nodeId, () => timeWindow.value);
 
+/** The requests of a program are stored with its service, so their charts cover all replicas. */
+const service = isProgram(props.known.node) ? replicaOfProgram(props.known.node).service : null;
+const serviceFilter = filterOf('service', service === null ? [] : [service]);
+const metricsOfService = useMetricList(
+  () => (service === null ? null : ''),
+  () => serviceFilter,
+).answer;
+const requestCharts = computed(() =>
+  requestChartsOf(metricsOfService.value?.metrics ?? [], { filter: serviceFilter, node: '' }),
+);
+
 /** The details are new objects every second. The charts are drawn again only when this changes. */
 const form = computed(() =>
   JSON.stringify([[...(props.details.newest.value?.metrics.keys() ?? [])], props.marks.form]),
@@ -83,12 +97,13 @@ const definitions = shallowRef<ReadonlyMap<string, MetricInfo>>(new Map());
 /** Each chart as the replicated history draws it. */
 const drafts = shallowRef<readonly { chart: Chart; facts: ChartFacts; content: PlotContent }[]>([]);
 watch(
-  [form, history.answer, medians.answer, () => props.marks.ticks],
+  [form, history.answer, medians.answer, requestCharts, () => props.marks.ticks],
   () => {
     const { value: answer } = history.answer;
     definitions.value = new Map([...(answer?.metrics ?? []), ...(props.details.newest.value?.metrics ?? [])]);
     const { chartsOf, mark } = props.marks;
-    charts.value = chartsOf(definitions.value, isReplica(props.known.node) || isProgram(props.known.node));
+    const others = [...definitions.value].filter(([, { name }]) => !isInCharts(name, requestCharts.value));
+    charts.value = chartsOf(new Map(others), isReplica(props.known.node) || isProgram(props.known.node));
     drafts.value = charts.value.flatMap((chart) => {
       const median = medians.answer.value?.get(props.marks.comparedLineOf(chart) ?? '');
       if (answer === null) return [];
@@ -201,6 +216,17 @@ defineExpose<DrawnCharts>({
       :period="history.answer.value.period"
       :cursor-ms="cursorMs"
     />
+    <template v-if="requestCharts.length > 0">
+      <p v-if="service !== known.node.name" class="secondary status">
+        The requests are those of all replicas of {{ printable(service ?? '') }}.
+      </p>
+      <RequestCharts
+        v-model:cursor-ms="cursorMs"
+        :charts="requestCharts"
+        :time-window="timeWindow"
+        :ticks="marks.ticks ?? []"
+      />
+    </template>
     <div ref="grid" class="grid">
       <template v-for="card in cards" :key="card.chart.key">
         <MachineChart

@@ -96,10 +96,18 @@ onMounted(() => scrollTo(0, 0));
       </template>
       <template #actions="{ question: asked, response, period, linkPeriod }">
         <slot name="actions" :question="asked" :response="response" :period="period" />
-        <ChartActions :response="response" :link-period="linkPeriod" />
+        <ChartActions :question="asked" :response="response" :link-period="linkPeriod" />
       </template>
     </SeriesChart>
     <slot name="below" />
+    <SeriesChart
+      v-if="question !== null && question.quantile + question.share !== ''"
+      title="Rate of events"
+      line-name="all"
+      :question="{ ...question, quantile: '', share: '' }"
+      :time-window="timeWindow"
+      @zoom="page.zoom = $event"
+    />
     <p v-if="list.error.value !== null" role="alert" class="failed">
       The list of metrics is not up to date. {{ list.error.value }}
     </p>

@@ -4,9 +4,11 @@ import { computed } from 'vue';
 import { compareNames, eachSeries, type ListedSeriesMetric, printable } from '@starling/contract';
 import { printedUnit } from '../../domain/format.ts';
 import { groupMetrics } from '../../domain/metric-groups.ts';
+import { measureChoicesOf } from '../../domain/measure-choices.ts';
 import { nameOf, selectorOfNode } from '../../domain/network-view.ts';
 import {
-  firstGroupingOf,
+  consistentQuestion,
+  firstQuestionOf,
   groupingOfLabel,
   isBuiltIn,
   questionOf,
@@ -27,7 +29,8 @@ const maxLabelMenus = 3;
 /** The value of the choice "all". Other values are JSON, and so differ from it. */
 const all = '*';
 
-const change = (fields: Partial<SeriesQuestion>): void => emit('choose', { ...props.question, ...fields });
+const change = (fields: Partial<SeriesQuestion>): void =>
+  emit('choose', consistentQuestion({ ...props.question, ...fields }));
 const shortNameOf = (label: string): string => printable(label.replace(/^.*\./, ''));
 
 /** Services and sites come first, then the user's own metrics, and then the metrics of the machines. */
@@ -45,9 +48,20 @@ const metricChoices = computed(() => {
 const listed = computed(() => props.metrics.find(({ name }) => name === props.question.metric));
 const labels = computed(() => listed.value?.labels ?? []);
 const combination = computed(() => props.question.combine || (listed.value?.combine ?? ''));
+const measures = computed(() => measureChoicesOf(listed.value, props.question));
+const measure = computed(() =>
+  measures.value.find(
+    ({ fields }) => fields.quantile === props.question.quantile && fields.share === props.question.share,
+  ),
+);
+const isDerived = computed(() => props.question.quantile + props.question.share !== '');
 /** Starling knows how its own metrics combine, and a line of one series combines nothing. */
 const offersCombination = computed(
-  () => !isBuiltIn(props.question.metric) && props.question.by !== eachSeries && (listed.value?.series ?? 0) > 1,
+  () =>
+    !isBuiltIn(props.question.metric) &&
+    !isDerived.value &&
+    props.question.by !== eachSeries &&
+    (listed.value?.series ?? 0) > 1,
 );
 const groupings = computed(() => [
   { value: 'machine', text: noun.value },
@@ -83,7 +97,8 @@ const machine = computed(() => machines.value.find(({ id, value }) => [id, value
 
 function chooseMetric(name: string): void {
   const metric = props.metrics.find((other) => other.name === name);
-  emit('choose', questionOf(name, { node: props.question.node, ...(metric && { by: firstGroupingOf(metric) }) }));
+  const { node } = props.question;
+  emit('choose', metric === undefined ? questionOf(name, { node }) : firstQuestionOf(metric, { node }));
 }
 
 function chooseValue(label: string, choice: string): void {
@@ -100,6 +115,16 @@ function chooseValue(label: string, choice: string): void {
     @choose="chooseMetric"
   >
     <strong class="truncate">{{ title }}</strong>
+  </ChoiceMenu>
+  <ChoiceMenu
+    v-if="measures.length > 1"
+    label="Choose what is drawn"
+    title="Show"
+    :choices="measures"
+    :selected="measure?.value ?? ''"
+    @choose="(chosen) => change(measures.find(({ value }) => value === chosen)?.fields ?? {})"
+  >
+    <span class="secondary">as</span> <strong class="truncate">{{ measure?.text }}</strong>
   </ChoiceMenu>
   <ChoiceMenu
     label="Choose what gets a line"
@@ -144,7 +169,7 @@ function chooseValue(label: string, choice: string): void {
       {{ text }}
     </button>
   </div>
-  <div class="segments" role="group" aria-label="Value of each step">
+  <div v-if="!isDerived" class="segments" role="group" aria-label="Value of each step">
     <button
       v-for="(text, statistic) in { mean: 'Mean', max: 'Peak' }"
       :key="statistic"

@@ -12,6 +12,8 @@ import {
   croppedSeries,
   describeLastStep,
   emptyPlot,
+  isDerived,
+  joinedQuantiles,
   linkPeriodOf,
   perMinute,
   plotOfSeries,
@@ -21,6 +23,7 @@ import {
   addressOfQuestion,
   checkDuration,
   type SeriesQuestion,
+  singleQuestionsOf,
   usualGroupingOf,
 } from '../../domain/series-question.ts';
 import type { Period } from '../../domain/view-history.ts';
@@ -47,6 +50,8 @@ const props = defineProps<{
   isLarge?: boolean;
   /** The chart takes no room if all machines have answered, and none has a value. */
   isOptional?: boolean;
+  /** Names the only line of a chart that has no grouping. */
+  lineName?: string | undefined;
 }>();
 const emit = defineEmits<{ zoom: [period: Period] }>();
 const cursorMs = defineModel<number | null>('cursorMs', { default: null });
@@ -66,13 +71,18 @@ const page = usePage();
 const showsMost = ref(false);
 const isOnScreen = useElementVisibility(useTemplateRef<HTMLElement>('root'));
 const { answer, error } = useSeries({
-  questions: () => [props.question],
+  questions: () => singleQuestionsOf(props.question),
   window: () => props.timeWindow,
   limit: () => limits[showsMost.value ? 'most' : props.isLarge ? 'large' : 'small'],
   isOnScreen: () => isOnScreen.value,
 });
 
-const dated = computed(() => answer.value?.[0] ?? null);
+const dated = computed(() => {
+  const joined = joinedQuantiles(answer.value ?? []);
+  if (joined === null || props.lineName === undefined) return joined;
+  const lines = joined.response.lines.map((line) => ({ ...line, name: line.name || (props.lineName ?? '') }));
+  return { ...joined, response: { ...joined.response, lines } };
+});
 const content = computed(() => {
   if (dated.value === null) return emptyPlot(props.title);
   const spans = (props.spans ?? []).map((span) => ({ ...span, colour: '--suspect', label: '' }));
@@ -99,14 +109,15 @@ const emptyText = computed(() => {
 });
 
 const note = computed(() => {
+  if (dated.value === null || isDerived(dated.value.response)) return '';
   const { chart, lines } = content.value;
-  const { metric } = dated.value?.response ?? {};
+  const { metric } = dated.value.response;
   const mean = summarize(
     lines.flatMap(({ values }) => values),
     'Mean',
   );
-  if (metric?.unit === 's/s' && metric.combine === 'sum') return '100 % is one CPU';
-  if (props.isLarge || metric?.unit !== 's' || mean === null) return '';
+  if (metric.unit === 's/s' && metric.combine === 'sum') return '100 % is one CPU';
+  if (props.isLarge || metric.unit !== 's' || mean === null) return '';
   return `mean ${formatQuantity(mean, chart.unit, chart.name)}`;
 });
 /** Says of which time the numbers above a small chart are. Only a step of a minute passes for the present. */

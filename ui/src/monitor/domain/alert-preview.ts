@@ -25,6 +25,8 @@ export interface SingleSeries {
     readonly values: SeriesLine['values'];
     /** True for each step whose rate lacks events. Such a rate would cross a lower threshold that no rule crosses. */
     readonly isTooLow?: readonly boolean[];
+    /** Replaces the mean of the values as the verdict on some steps. Without a result, the rule keeps its state. */
+    readonly measure?: (firstStep: number, endStep: number, choice: Condition) => number | undefined;
   }[];
   /** The number of selected series that `lines` lacks. */
   readonly omitted: number;
@@ -34,8 +36,11 @@ export interface SingleSeries {
   readonly missing: readonly string[];
 }
 
-/** Asks the question of the chart with these parameters replaced. */
-type Ask = (changes: Readonly<Record<string, string>>) => Promise<SeriesResponse>;
+type Condition = Omit<AlertChoice, 'isCritical'>;
+type Line = SingleSeries['lines'][number];
+
+/** Asks for the metric and the selection of the chart, with these parameters replaced. */
+export type Ask = (changes: Readonly<Record<string, string>>) => Promise<SeriesResponse>;
 
 const maxLines = 20;
 /** A node may ask 32 questions at once. */
@@ -49,12 +54,21 @@ export function combinesSeries({ lines, rest }: SeriesResponse): boolean {
   return [...lines, rest].some((line) => line !== null && line.series > 1);
 }
 
+/** Returns the parameters for this many lines. An answer has a limited number of values, so fewer lines get shorter steps. */
+export function sizeFor(count: number): Record<string, string> {
+  return { limit: String(Math.max(1, Math.min(maxLines, count))), points: '1500' };
+}
+
+export function lineOf(line: SeriesLine, answer: SeriesResponse): Line {
+  return {
+    fromMs: Date.parse(answer.from),
+    stepMs: 1_000 * answer.stepSeconds,
+    values: line.values,
+    ...(answer.metric.unit.endsWith('/s') && { isTooLow: unmeasuredStepsOf(line, answer) }),
+  };
+}
+
 export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise<SingleSeries> {
-  // An answer has a limited number of values, so fewer lines get shorter steps.
-  const sizeFor = (count: number): Record<string, string> => ({
-    limit: String(Math.max(1, Math.min(maxLines, count))),
-    points: '1500',
-  });
   const byMachine = await ask({ by: 'machine', ...sizeFor(expectedSeries) });
   // A program that has gone cannot be named in a question.
   const machines = byMachine.lines.filter(({ node }) => node !== undefined).slice(0, maxMachinesByLabels);
@@ -63,14 +77,7 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
   );
   const answers = [...byLabels, { ...byMachine, lines: byMachine.lines.filter((line) => !machines.includes(line)) }];
   const lines = answers.flatMap((answer) =>
-    answer.lines
-      .filter(({ series }) => series === 1)
-      .map((line) => ({
-        fromMs: Date.parse(answer.from),
-        stepMs: 1_000 * answer.stepSeconds,
-        values: line.values,
-        ...(answer.metric.unit.endsWith('/s') && { isTooLow: unmeasuredStepsOf(line, answer) }),
-      })),
+    answer.lines.filter(({ series }) => series === 1).map((line) => lineOf(line, answer)),
   );
   const [first = [], ...others] = byLabels.flatMap((answer) => answer.lines.map(({ name }) => decodeLineLabels(name)));
   return {
@@ -98,21 +105,32 @@ export function isPartial({ lines, omitted, missing }: SingleSeries, overMinutes
   return omitted + missing.length > 0 || lines.some(({ stepMs }) => stepMs > 60_000 * overMinutes);
 }
 
-/** Returns the times in which the mean of at least one series over `overMinutes` was beyond the threshold. */
-export function firingSpans(
-  lines: SingleSeries['lines'],
-  { direction, threshold, overMinutes }: Omit<AlertChoice, 'isCritical'>,
-): Period[] {
-  const firing = lines.flatMap(({ fromMs, stepMs, values: all, isTooLow = [] }) => {
-    const values = direction === 'below' ? all.map((value, step) => (isTooLow[step] === true ? null : value)) : all;
-    const length = Math.max(1, Math.round((60_000 * overMinutes) / stepMs));
-    return values.flatMap((_, step): Period[] => {
-      const known = values.slice(Math.max(0, step + 1 - length), step + 1).filter((value) => value !== null);
-      const mean = Number((known.reduce((sum, value) => sum + value, 0) / length).toPrecision(10));
-      const isFiring = known.length === length && (direction === 'above' ? mean > threshold : mean < threshold);
-      return isFiring ? [{ fromMs: fromMs + step * stepMs, toMs: fromMs + (step + 1) * stepMs }] : [];
-    });
+/** Returns for each step whether a rule fires at the end of that step. */
+function firingStepsOf({ stepMs, values: all, isTooLow = [], measure }: Line, condition: Condition): boolean[] {
+  const { direction, threshold, overMinutes } = condition;
+  const values = direction === 'below' ? all.map((value, step) => (isTooLow[step] === true ? null : value)) : all;
+  const length = Math.max(1, Math.round((60_000 * overMinutes) / stepMs));
+  const meanOf = (firstStep: number, endStep: number): number => {
+    const known = values.slice(firstStep, endStep).filter((value) => value !== null);
+    const mean = known.reduce((sum, value) => sum + value, 0) / length;
+    return known.length === length ? Number(mean.toPrecision(10)) : Number.NaN;
+  };
+  let isFiring = false;
+  return values.map((_, step) => {
+    const value = (measure ?? meanOf)(Math.max(0, step + 1 - length), step + 1, condition);
+    if (value !== undefined) isFiring = direction === 'above' ? value > threshold : value < threshold;
+    return isFiring;
   });
+}
+
+/** Returns the times in which the value of at least one line over `overMinutes` was beyond the threshold. */
+export function firingSpans(lines: SingleSeries['lines'], condition: Condition): Period[] {
+  const firing = lines.flatMap((line) =>
+    firingStepsOf(line, condition).flatMap((isFiring, step): Period[] => {
+      const fromMs = line.fromMs + step * line.stepMs;
+      return isFiring ? [{ fromMs, toMs: fromMs + line.stepMs }] : [];
+    }),
+  );
   const spans: Period[] = [];
   for (const span of firing.sort((a, b) => a.fromMs - b.fromMs)) {
     const last = spans.at(-1);

@@ -3,17 +3,21 @@ import {
   formatMetric,
   formatRoundSpan,
   isRatio,
+  type ListedSeriesMetric,
   patternsOf,
+  percentileName,
   printedUnit,
   readFilter,
   replicaLabel,
   replicaNumberLabel,
   type SeriesMetricInfo,
+  type SeriesResponse,
   splitMetricId,
   withoutTag,
 } from '@starling/contract';
 import type { RuleFields, RuleSetting } from '@starling/monitor/api';
 import { isShare, rangeOf, type Rule } from '@starling/monitor/ui';
+import { isBuiltIn } from '../../domain/series-question.ts';
 
 /** The unit of a field for a threshold. The typed number times `factor` is the threshold. */
 export interface Scale {
@@ -26,18 +30,30 @@ export interface AlertQuestion {
   readonly metric: string;
   readonly filter?: string | undefined;
   readonly node?: string | undefined;
+  /** One or more quantiles, separated by commas. */
+  readonly quantile?: string | undefined;
+  readonly share?: string | undefined;
 }
+
+/** What a rule computes from all selected series of a service. */
+export type ServiceMeasure =
+  | { readonly kind: 'quantile'; readonly quantiles: readonly number[] }
+  | { readonly kind: 'share'; readonly share: string }
+  | { readonly kind: 'sum' };
 
 export interface AlertChoice {
   readonly direction: 'above' | 'below';
   readonly threshold: number;
   readonly overMinutes: number;
   readonly isCritical: boolean;
+  /** The chosen quantile, if the chart has any. */
+  readonly quantile?: number | undefined;
 }
 
 /** What a person has typed into the form. The draft outlasts a change of the chart's range. */
 export interface AlertDraft extends Omit<AlertChoice, 'threshold'> {
-  readonly metric: string;
+  /** Names what the chart draws, because a threshold for a quantile does not fit a share. */
+  readonly subject: string;
   readonly typed: number | '';
   readonly scale: Scale;
 }
@@ -69,14 +85,18 @@ export function directionOf({ above }: RuleSetting): AlertChoice['direction'] {
 
 /** Says in the unit of the field why a rule would never or always fire. Returns an empty text for a possible threshold. */
 export function describeImpossible(
-  { metric, measure }: { readonly metric: string; readonly measure?: string | undefined },
+  {
+    metric,
+    measure,
+    share,
+  }: { readonly metric: string; readonly measure?: string | undefined; readonly share?: string | undefined },
   direction: AlertChoice['direction'],
   typed: number,
   scale: Scale,
 ): string {
   const threshold = thresholdOf(typed, scale);
   const rule = { metric, measure } as Rule;
-  const range = rangeOf(rule);
+  const range = share ? { min: 0, max: 1 } : rangeOf(rule);
   const max = threshold > 1 && isShare(rule, threshold) ? 1 : range.max;
   const min = measure === undefined && /^(?:[KMGT]i)?B$/.test(scale.label) ? 0 : range.min;
   const describe = (side: string, bound: number, outcome: string): string =>
@@ -110,6 +130,51 @@ export function whereOf({ metric, filter = '' }: AlertQuestion): Record<string, 
   );
 }
 
+/** Returns what the rule for a chart computes from a whole service, or null if that rule evaluates each series alone. */
+export function serviceMeasureOf(
+  { metric, quantile, share }: AlertQuestion,
+  response: SeriesResponse,
+): ServiceMeasure | null {
+  if (quantile) return { kind: 'quantile', quantiles: quantile.split(',').map(Number) };
+  if (share) return { kind: 'share', share };
+  // The rate of a histogram is answered under the name of its count.
+  const isHistogram = response.metric.name === `${metric}_count`;
+  const isCounter = response.metric.unit.endsWith('/s') && response.metric.combine === 'sum' && !isBuiltIn(metric);
+  const isTotal = ['service', 'none'].includes(response.by) && response.lines.some(({ series }) => series > 1);
+  return isHistogram || (isCounter && isTotal) ? { kind: 'sum' } : null;
+}
+
+/** Returns the fields that make a rule evaluate a whole service. */
+function measureFieldsOf(measure: ServiceMeasure, quantile: number | undefined): RuleFields {
+  if (measure.kind === 'share') return { share: whereOf({ metric: '', filter: measure.share }) };
+  return measure.kind === 'sum' ? { sum: true } : { quantile: quantile ?? Math.max(...measure.quantiles) };
+}
+
+function thresholdFieldsOf({ direction, threshold, overMinutes, isCritical }: AlertChoice): RuleFields {
+  return {
+    ...(direction === 'above' ? { above: threshold } : { below: threshold }),
+    ...(isCritical && { critical: threshold }),
+    ...(overMinutes > 0 && { over: `${overMinutes}m` }),
+  };
+}
+
+/** Returns a rule without a text, because its default text names the service. */
+export function serviceRuleFieldsOf(
+  question: AlertQuestion,
+  measure: ServiceMeasure,
+  machines: readonly string[],
+  choice: AlertChoice,
+): RuleFields {
+  const where = whereOf(question);
+  return {
+    metric: question.metric,
+    ...measureFieldsOf(measure, choice.quantile),
+    ...(Object.keys(where).length > 0 && { where }),
+    ...(machines.length > 0 && { on: { name: [...machines] } }),
+    ...thresholdFieldsOf(choice),
+  };
+}
+
 /** @param labels the labels that all selected series have, which the message then names */
 export function ruleFieldsOf(
   { name, title }: SeriesMetricInfo,
@@ -118,7 +183,7 @@ export function ruleFieldsOf(
     readonly machines: readonly string[];
     readonly labels: readonly string[];
   },
-  { direction, threshold, overMinutes, isCritical }: AlertChoice,
+  choice: AlertChoice,
 ): RuleFields {
   const { machines } = selection;
   // Each pod has its own CPU and memory, but the replicas of an application may all report one shared queue.
@@ -132,19 +197,34 @@ export function ruleFieldsOf(
     metric: name,
     ...(Object.keys(where).length > 0 && { where }),
     ...(machines.length > 0 && { on: { name: [...machines] } }),
-    ...(direction === 'above' ? { above: threshold } : { below: threshold }),
-    ...(isCritical && { critical: threshold }),
-    ...(overMinutes > 0 && { over: `${overMinutes}m` }),
+    ...thresholdFieldsOf(choice),
     // Services, sites and disks come and go. A custom metric has no dot, and its silence must be reported.
     ...(name.includes('.') && { optional: true }),
     text: `${subject} is at {value}`,
   };
 }
 
-/** @param listedUnit the unit in which a chart shows the metric, if a machine has the metric */
-export function unitOfRule({ metric = '', measure }: RuleSetting, listedUnit: string | undefined): string {
+/** Returns the name by which the thresholds of a rule are formatted. A share is a percentage, whatever its metric is. */
+export function quantityNameOf({ metric = '', share }: RuleSetting): string {
+  return share === undefined ? metric : 'ratio';
+}
+
+/** Returns `p99`, `share of status=5*` or `sum` for a rule that evaluates a whole service, and otherwise an empty text. */
+function describeMeasure({ quantile, share, sum }: RuleSetting): string {
+  if (quantile !== undefined) return percentileName(quantile);
+  if (share !== undefined) return `share of ${share}`;
+  return sum === true ? 'sum' : '';
+}
+
+/** @param listed the metric as the charts know it, if a machine has the metric */
+export function unitOfRule(
+  { metric = '', measure, share, sum }: RuleSetting,
+  listed: Pick<ListedSeriesMetric, 'unit' | 'isHistogram'> | undefined,
+): string {
   if (measure === 'age') return 's';
-  const unit = listedUnit ?? (metric === 'hw.temperature' ? 'Cel' : '1');
+  if (share !== undefined) return '1';
+  if (sum === true && listed?.isHistogram === true) return '1/s';
+  const unit = listed?.unit ?? (metric === 'hw.temperature' ? 'Cel' : '1');
   return measure === 'increase' ? unit.replace(/\/s$/, '') : unit;
 }
 
@@ -152,14 +232,14 @@ export function unitOfRule({ metric = '', measure }: RuleSetting, listedUnit: st
 export function describeThresholds(rule: RuleSetting, unit: string): string {
   if (rule.state === 'off') return 'switched off in the policy';
   if (rule.state === 'varied') return 'has several entries in the policy';
-  const { metric = '', above, below, critical, overSeconds } = rule;
+  const { above, below, critical, overSeconds } = rule;
   const describe = (value: number | undefined): string => {
-    const quantity = formatMetric(value, unit, metric);
+    const quantity = formatMetric(value, unit, quantityNameOf(rule));
     const number = quantity.number.replace(/(\.\d*[1-9])0+$|\.0+$/, '$1');
     return `${above === undefined ? 'below' : 'above'} ${number} ${quantity.unit}`.trim();
   };
   return [
-    describe(above ?? below),
+    `${describeMeasure(rule)} ${describe(above ?? below)}`.trim(),
     ...(critical === undefined ? [] : [`critical ${describe(critical)}`]),
     ...(overSeconds === undefined ? [] : [`over ${formatRoundSpan(overSeconds)}`]),
   ].join(', ');

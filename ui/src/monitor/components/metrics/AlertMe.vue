@@ -4,8 +4,9 @@
  * mounts this form again for each question and each range.
  */
 import { computed, onMounted, onUnmounted, reactive, ref, shallowRef, useTemplateRef, watch, watchEffect } from 'vue';
-import { formatRoundSpan, printable, type SeriesResponse } from '@starling/contract';
+import { formatRoundSpan, percentileName, printable, type SeriesResponse } from '@starling/contract';
 import type { RuleSetting } from '@starling/monitor/api';
+import { minOffendingEvents } from '@starling/monitor/ui';
 import { request, urlOf } from '../../../api/rest.ts';
 import {
   type AlertPreview,
@@ -24,9 +25,12 @@ import {
   describeThresholds,
   proposeThreshold,
   ruleFieldsOf,
+  serviceMeasureOf,
+  serviceRuleFieldsOf,
   thresholdOf,
   whereOf,
 } from '../../domain/rule-form.ts';
+import { askWholeServices } from '../../domain/service-preview.ts';
 import { freeNameOf } from '../../domain/setup-steps.ts';
 import type { Period } from '../../../domain/view-history.ts';
 import { useAction } from '../../../stores/action.ts';
@@ -49,14 +53,18 @@ const network = useNetwork();
 const editing = usePolicyEditing();
 const thresholdField = useTemplateRef('thresholdField');
 const single = shallowRef<SingleSeries | null>(null);
+const measure = serviceMeasureOf(props.question, props.response);
+const quantiles = measure?.kind === 'quantile' ? measure.quantiles : [];
+const subject = JSON.stringify([props.question.metric, props.question.quantile, props.question.share, measure?.kind]);
 const form = reactive<{ -readonly [Field in keyof AlertDraft]: AlertDraft[Field] }>({
   direction: 'above',
   typed: '',
   scale: { factor: 1, label: '' },
   overMinutes: 5,
   isCritical: false,
-  ...(draft.value?.metric === props.question.metric && draft.value),
-  metric: props.question.metric,
+  quantile: quantiles.at(-1),
+  ...(draft.value?.subject === subject && draft.value),
+  subject,
 });
 const saving = useAction();
 const sentName = ref('');
@@ -66,7 +74,12 @@ const error = ref('');
 const problem = computed(() =>
   form.typed === ''
     ? ''
-    : describeImpossible({ metric: props.response.metric.name }, form.direction, form.typed, form.scale),
+    : describeImpossible(
+        { metric: props.response.metric.name, share: props.question.share },
+        form.direction,
+        form.typed,
+        form.scale,
+      ),
 );
 const choice = computed(() =>
   form.typed === '' || problem.value !== '' || single.value === null
@@ -84,22 +97,45 @@ const edit = computed(() => {
   if (choice.value === null) return null;
   const { metric } = props.response;
   const where = whereOf(props.question);
-  const words = [metric.name.replace(/^(?:starling|system)\./, ''), ...Object.values(where).flat(), ...machines.value];
+  const metricWord = (measure === null ? metric.name : props.question.metric).replace(/^(?:starling|system)\./, '');
+  // The measure comes first, because a long name loses its end.
+  const measureWord = form.quantile === undefined ? (measure?.kind ?? []) : percentileName(form.quantile);
+  const words = [measureWord, metricWord, ...Object.values(where), machines.value].flat();
   const taken = editing.takenAmong(editing.rules.value);
   const selection = { where, machines: machines.value, labels: single.value?.labels ?? [] };
   const name = freeNameOf(words.join(' ').replaceAll('.', ' '), taken);
-  return { action: 'set-rule', name, fields: ruleFieldsOf(metric, selection, choice.value), seen: null } as const;
+  const fields =
+    measure === null
+      ? ruleFieldsOf(metric, selection, choice.value)
+      : serviceRuleFieldsOf(props.question, measure, machines.value, choice.value);
+  return { action: 'set-rule', name, fields, seen: null } as const;
 });
 const addedRule = computed(() => editing.rules.value?.find(({ name }) => name === addedName.value));
+/** Returns true for a rule whose thresholds have the unit of this chart. */
+const isOfChart = (rule: RuleSetting): boolean =>
+  rule.metric === (measure === null ? props.response.metric.name : props.question.metric) &&
+  (rule.quantile !== undefined) === (measure?.kind === 'quantile') &&
+  (rule.share !== undefined) === (measure?.kind === 'share');
+/** True if each line of the chart is a value that the rule compares with its threshold. */
+const drawsComparedValues = computed(() => {
+  const { by, lines } = props.response;
+  if (measure === null) return !combinesSeries(props.response);
+  const drawn = by === 'none' ? 1 : lines.length;
+  return ['none', 'service', 'machine'].includes(by) && (single.value?.lines.length ?? drawn) === drawn;
+});
+const scopeRemark = computed(() => {
+  const noun = network.memberNoun.value;
+  if (drawsComparedValues.value) return '';
+  return measure === null
+    ? `The chart combines ${seriesCountOf(props.response)} series. The rule and this preview compare each series on each ${noun} with the threshold.`
+    : 'The rule and this preview add up the selected series of each service: all replicas of a program together, and other series on each machine.';
+});
 const failure = computed(() => {
   const other = editing.rules.value?.find(({ name }) => name === sentName.value);
   if (!saving.isConflict.value) return saving.error.value || error.value || editing.error.value;
   // The editor words the other rule in the units of the policy, so the form waits for that rule itself.
   if (other === undefined) return `Somebody else has just added the rule ${sentName.value}. Your rule is not saved.`;
-  const theirs = describeThresholds(
-    other,
-    other.metric === props.response.metric.name ? props.response.metric.unit : '1',
-  );
+  const theirs = describeThresholds(other, isOfChart(other) ? props.response.metric.unit : '1');
   const advice = edit.value === null ? '' : ` To keep both rules, add yours as ${edit.value.name}.`;
   return printable(`Somebody else has just added the rule ${other.name}: ${theirs}. Your rule is not saved.${advice}`);
 });
@@ -119,17 +155,16 @@ const outcome = computed(() => {
 const remarks = computed(() => {
   const { lines = [], omitted = 0, missing = [] } = single.value ?? {};
   const stepMs = Math.max(0, ...lines.map((line) => line.stepMs));
-  const { name, unit } = props.response.metric;
-  const existing = (editing.rules.value ?? []).filter(({ metric, state }) => metric === name && state !== 'off');
+  const { unit } = props.response.metric;
+  const existing = (editing.rules.value ?? []).filter((rule) => isOfChart(rule) && rule.state !== 'off');
   return [
     ...existing.map((rule) =>
       printable(`The rule ${rule.name} already watches this metric: ${describeThresholds(rule, unit)}.`),
     ),
-    ...(combinesSeries(props.response)
-      ? [
-          `The chart combines ${seriesCountOf(props.response)} series. The rule and this preview compare each series on each ${network.memberNoun.value} with the threshold.`,
-        ]
-      : []),
+    ...(scopeRemark.value === '' ? [] : [scopeRemark.value]),
+    ...(measure === null || measure.kind === 'sum'
+      ? []
+      : [`The rule fires only if at least ${minOffendingEvents} events in that time count against it.`]),
     ...(stepMs > 60_000 * form.overMinutes
       ? [`This range has one value for each ${formatRoundSpan(stepMs / 1_000)}, so the preview misses shorter peaks.`]
       : []),
@@ -157,7 +192,9 @@ onMounted(async () => {
   // The form lies below the chart, and so may be off the screen.
   if (form.typed === '') thresholdField.value?.focus();
   try {
-    single.value = await askSingleSeries(ask, seriesCountOf(props.response));
+    single.value = await (measure === null
+      ? askSingleSeries(ask, seriesCountOf(props.response))
+      : askWholeServices(ask, props.question, measure));
   } catch (cause) {
     error.value = (cause as Error).message;
     return;
@@ -171,7 +208,7 @@ onMounted(async () => {
 watch(addedRule, (now, before) => now === undefined && before !== undefined && (addedName.value = ''));
 watch(form, () => (draft.value = { ...form }));
 watchEffect(() => {
-  const threshold = combinesSeries(props.response) ? null : (choice.value?.threshold ?? null);
+  const threshold = drawsComparedValues.value ? (choice.value?.threshold ?? null) : null;
   emit('preview', choice.value === null ? null : { threshold, spans: spans.value });
 });
 onUnmounted(() => emit('preview', null));
@@ -187,6 +224,14 @@ async function save(): Promise<void> {
 <template>
   <form class="panel setting" aria-label="Alert me" data-testid="alert-me" @submit.prevent="save">
     <div v-if="addedName === ''" class="fields">
+      <label v-if="quantiles.length > 1">
+        Percentile
+        <select v-model="form.quantile" class="field">
+          <option v-for="quantile in quantiles" :key="quantile" :value="quantile">
+            {{ percentileName(quantile) }}
+          </option>
+        </select>
+      </label>
       <label>
         Alert me when the value is
         <select v-model="form.direction" class="field">
@@ -207,9 +252,9 @@ async function save(): Promise<void> {
         />
       </label>
       <label>
-        On average over
+        {{ measure === null || measure.kind === 'sum' ? 'On average over' : 'Over the events of' }}
         <select v-model="form.overMinutes" class="field">
-          <option :value="0">one measurement</option>
+          <option v-if="measure === null" :value="0">one measurement</option>
           <option v-for="minutes in [1, 5, 15, 60]" :key="minutes" :value="minutes">{{ minutes }} min</option>
         </select>
       </label>

@@ -3,7 +3,14 @@
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
 import type { RuleSetting } from '@starling/monitor/api';
-import { describeImpossible, directionOf, scaleOf, thresholdOf, typedOf } from '../../domain/rule-form.ts';
+import {
+  describeImpossible,
+  directionOf,
+  quantityNameOf,
+  scaleOf,
+  thresholdOf,
+  typedOf,
+} from '../../domain/rule-form.ts';
 import { useEditedValue } from '../../stores/edited-value.ts';
 import type { PolicyEditing } from '../../stores/policy.ts';
 import PolicyEditDialog from './PolicyEditDialog.vue';
@@ -11,9 +18,9 @@ import ThresholdField from './ThresholdField.vue';
 
 const props = defineProps<{ rule: RuleSetting; unit: string; editing: PolicyEditing }>();
 defineEmits<{ close: [] }>();
-const { name, metric = '', measure, scope } = props.rule;
+const { name, metric = '', measure, quantile, share, sum, scope } = props.rule;
 const direction = directionOf(props.rule);
-const scale = scaleOf(metric, props.unit, props.rule[direction] ?? 0);
+const scale = scaleOf(quantityNameOf(props.rule), props.unit, props.rule[direction] ?? 0);
 const unitText = printable(scale.label);
 
 /** Undefined if the rule is gone, or if it now watches something else. */
@@ -23,6 +30,9 @@ const present = computed(() =>
       rule.name === name &&
       rule.metric === metric &&
       rule.measure === measure &&
+      rule.quantile === quantile &&
+      rule.share === share &&
+      rule.sum === sum &&
       rule.scope === scope &&
       directionOf(rule) === direction,
   ),
@@ -35,7 +45,7 @@ const warning = useEditedValue(() => typedAt(direction));
 const critical = useEditedValue(() => typedAt('critical'));
 
 const problemOf = ({ typed, isChanged }: typeof warning): string =>
-  typed === '' || !isChanged ? '' : describeImpossible({ metric, measure }, direction, typed, scale);
+  typed === '' || !isChanged ? '' : describeImpossible({ metric, measure, share }, direction, typed, scale);
 const orderProblem = computed(() => {
   if (warning.typed === '' || critical.typed === '' || problemOf(warning) !== '') return '';
   const isMilder = direction === 'above' ? critical.typed < warning.typed : critical.typed > warning.typed;

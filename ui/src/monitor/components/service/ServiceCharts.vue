@@ -5,12 +5,14 @@ import { filterOf, printable } from '@starling/contract';
 import type { ServicePast } from '@starling/monitor/api';
 import { ticksOf } from '../../domain/chart-changes.ts';
 import type { PlotBand } from '../../../domain/chart-content.ts';
-import { firstGroupingOf, isBuiltIn, questionOf } from '../../../domain/series-question.ts';
+import { isInCharts, requestChartsOf } from '../../../domain/request-charts.ts';
+import { firstQuestionOf, isBuiltIn, questionOf } from '../../../domain/series-question.ts';
 import type { ChartRange } from '../../../domain/series.ts';
 import type { HistoryWindow } from '../../../stores/machine-history.ts';
 import { usePage } from '../../../stores/page.ts';
 import { useMetricList } from '../../../stores/series.ts';
 import RangeBar from '../../../components/metrics/RangeBar.vue';
+import RequestCharts from '../../../components/metrics/RequestCharts.vue';
 import SeriesChart from '../../../components/metrics/SeriesChart.vue';
 
 const props = defineProps<{
@@ -19,6 +21,10 @@ const props = defineProps<{
   timeWindow: HistoryWindow;
   bands: readonly PlotBand[];
 }>();
+defineSlots<{
+  /** Follows the charts of the requests, or precedes all charts of a service that has no such charts. */
+  default?: () => unknown;
+}>();
 const page = usePage();
 const cursorMs = ref<number | null>(null);
 
@@ -26,30 +32,42 @@ const cursorMs = ref<number | null>(null);
 const maxOwnMetrics = 4;
 const serviceFilter = (): string => filterOf('service', props.past.services);
 const ownMetrics = useMetricList(() => (props.past.services.length === 1 ? '' : null), serviceFilter).answer;
-const ofApplication = computed(() =>
-  (props.past.services.length === 1 ? (ownMetrics.value?.metrics ?? []) : [])
-    .filter(({ name }) => !isBuiltIn(name))
+const metrics = computed(() => (props.past.services.length === 1 ? (ownMetrics.value?.metrics ?? []) : []));
+const selection = computed(() => ({ filter: serviceFilter(), node: props.past.node }));
+const requestCharts = computed(() => requestChartsOf(metrics.value, selection.value));
+const otherCharts = computed(() => [
+  ...metrics.value
+    .filter(({ name }) => !isBuiltIn(name) && !isInCharts(name, requestCharts.value))
     .slice(0, maxOwnMetrics)
-    .map((metric) => ({
-      title: printable(metric.title),
-      metric: metric.name,
-      by: firstGroupingOf(metric),
-      filter: serviceFilter(),
-      node: props.past.node,
-    })),
-);
+    .map((metric) => ({ title: printable(metric.title), question: firstQuestionOf(metric, selection.value) })),
+  ...props.past.series.map(({ title, metric, by, filter, node }) => ({
+    title,
+    question: questionOf(metric, { by, filter, node }),
+  })),
+]);
 </script>
 
 <template>
+  <slot v-if="requestCharts.length === 0" />
   <section aria-label="Charts">
     <RangeBar :range="range" class="range" />
+    <template v-if="requestCharts.length > 0">
+      <RequestCharts
+        v-model:cursor-ms="cursorMs"
+        :charts="requestCharts"
+        :time-window="timeWindow"
+        :ticks="ticksOf(past.changes)"
+        :bands="bands"
+      />
+      <slot />
+    </template>
     <div class="chart-grid">
       <SeriesChart
-        v-for="{ title, metric, by, filter, node } in [...ofApplication, ...past.series]"
+        v-for="{ title, question } in otherCharts"
         :key="title"
         v-model:cursor-ms="cursorMs"
         :title="title"
-        :question="questionOf(metric, { by, filter, node })"
+        :question="question"
         :time-window="timeWindow"
         :ticks-of="() => ticksOf(past.changes)"
         :bands="bands"

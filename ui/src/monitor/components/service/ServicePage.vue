@@ -192,14 +192,16 @@ const selectors = computed(() => {
         <SilenceButton v-if="selectors.length > 0" :name="title" :selectors="selectors" :findings="findings" />
       </div>
       <ServiceFacts v-if="row !== undefined" :row="row" />
-      <PodTable v-if="pods !== null" :answer="pods" :error="podsError" :node-ids="nodeIds" />
       <ServiceCharts
         v-if="past && hasCharts"
         :past="{ ...past, changes: changes.own }"
         :range="range"
         :time-window="timeWindow"
         :bands="bands"
-      />
+      >
+        <PodTable v-if="pods !== null" :answer="pods" :error="podsError" :node-ids="nodeIds" />
+      </ServiceCharts>
+      <PodTable v-else-if="pods !== null" :answer="pods" :error="podsError" :node-ids="nodeIds" />
       <div class="page-columns">
         <div v-if="answer !== null && checks.length > 0" class="page-column">
           <CheckDetails

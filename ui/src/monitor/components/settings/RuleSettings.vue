@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The rules of the policy and the default thresholds, each with the buttons that change it. */
 import { computed, reactive, ref, shallowRef, watch } from 'vue';
-import { printable, type SeriesListResponse } from '@starling/contract';
+import { type ListedSeriesMetric, printable, type SeriesListResponse } from '@starling/contract';
 import type { RuleSetting } from '@starling/monitor/api';
 import { request, urlOf } from '../../../api/rest.ts';
 import { describeThresholds, unitOfRule } from '../../domain/rule-form.ts';
@@ -20,8 +20,8 @@ const page = usePage();
 const showsAll = ref(false);
 const changed = shallowRef<RuleSetting | null>(null);
 const removed = shallowRef<RuleSetting | null>(null);
-/** The units of the metrics of added rules. The unit is undefined until a machine has named it. */
-const units = reactive(new Map<string, string | undefined>());
+/** The metrics of added rules, which have the units. A metric is undefined until a machine has listed it. */
+const units = reactive(new Map<string, ListedSeriesMetric | undefined>());
 
 const all = computed(() => props.editing.rules.value ?? []);
 const shown = computed(() =>
@@ -34,7 +34,10 @@ async function askUnit(metric: string): Promise<void> {
   units.set(metric, undefined);
   // Without a unit, the thresholds are shown and typed as plain numbers.
   const list = await request<SeriesListResponse>(urlOf('/v1/series', page.from, { search: metric })).catch(() => null);
-  units.set(metric, list?.metrics.find(({ name }) => name === metric)?.unit);
+  units.set(
+    metric,
+    list?.metrics.find(({ name }) => name === metric),
+  );
 }
 
 watch(
@@ -56,7 +59,7 @@ watch(
       <li v-for="rule in shown" :key="rule.name" :data-rule="rule.name">
         <span>
           <strong>{{ printable(rule.name) }}</strong>
-          {{ describeThresholds(rule, unitOf(rule)) }}
+          {{ printable(describeThresholds(rule, unitOf(rule))) }}
           <span class="secondary">{{ printable(rule.scope) }}</span>
         </span>
         <span class="buttons">
