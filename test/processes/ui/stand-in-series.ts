@@ -1,5 +1,5 @@
 /** The real routes of the series on a made-up node. Only the files of the machines are made up, and no question travels. */
-import type { RouteHandlers } from '@starling/contract';
+import { bucketLabel, type RouteHandlers } from '@starling/contract';
 import { metricId } from '@starling/gossip';
 import { seriesHandlers } from '../../../services/telemetry/src/past/query/handlers.ts';
 import { OwnAnswers } from '../../../services/telemetry/src/past/query/own-answers.ts';
@@ -27,9 +27,31 @@ export const muteMachine = 'mail-1';
 const waveAt = (atMs: number, phase: number): number =>
   1 + 0.2 * Math.sin(atMs / 4e5 + phase) * Math.sin(atMs / 3e6 + phase) + 0.2 * Math.sin((2 * Math.PI * atMs) / dayMs);
 
+/** The requests were slow and failed from 20 to 10 minutes before this time. */
+const startedAtMs = Math.floor(Date.now() / 60_000) * 60_000;
+
+/** A service answers 10 requests a second. In its ten bad minutes, a fifth of them fail after 1 to 2.5 s. */
+function requestsOf(service: string): MadeUpSeries[] {
+  const isBad = (atMs: number): boolean => Math.abs(startedAtMs - 15 * 60_000 - atMs) < 5 * 60_000;
+  const parts = [
+    { route: '/products', status: '200', bucket: '0.01:0.025', usual: 7, bad: 7 },
+    { route: '/checkout', status: '200', bucket: '0.05:0.1', usual: 3, bad: 1 },
+    { route: '/checkout', status: '503', bucket: '1:2.5', usual: 0, bad: 2 },
+  ];
+  return parts.flatMap(({ route, status, bucket, usual, bad }) => {
+    const attributes = { service, route, status };
+    const valueAt = (atMs: number): number => (isBad(atMs) ? bad : usual);
+    const name = 'http_request_duration_seconds';
+    return [
+      { entry: { name: `${name}_count`, attributes, unit: '1/s' }, valueAt },
+      { entry: { name: `${name}_bucket`, attributes: { ...attributes, [bucketLabel]: bucket }, unit: '1/s' }, valueAt },
+    ];
+  });
+}
+
 /**
  * `photos/server` has grown by 300 MiB since yesterday, `shop/app` takes two CPUs from 02:30 to 03:30 UTC, and the machines
- * that run `checkout` have a queue.
+ * that run `checkout` have a queue and a histogram of requests.
  */
 function seriesOf(system: MadeUpSystem | null, node: string): MadeUpSeries[] {
   const nowMs = Date.now();
@@ -51,7 +73,7 @@ function seriesOf(system: MadeUpSystem | null, node: string): MadeUpSeries[] {
       entry: { name: 'queue_length', attributes: { queue: 'orders' }, unit: '' },
       valueAt: (atMs) => Math.round(30 * waveAt(atMs, node.charCodeAt(0))),
     };
-    return attributes.service === 'checkout' ? [cpu, memory, queue] : [cpu, memory];
+    return attributes.service === 'checkout' ? [cpu, memory, queue, ...requestsOf('checkout')] : [cpu, memory];
   });
   const probed = [...(system?.assignment ?? [])].filter(([, { regular }]) => regular.includes(node));
   const ofChecks = probed.flatMap(([{ name: check }]): MadeUpSeries[] => [
