@@ -868,6 +868,9 @@ spec:
       expression: "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')"
     - name: member
       expression: "request.userInfo.username.split(':')[2] + '.' + variables.podName"
+    # A node deletes the requests that killed pods of programs have left behind.
+    - name: isSweep
+      expression: "variables.byNode && request.operation == 'DELETE' && has(oldObject.metadata.labels) && 'app.kubernetes.io/managed-by' in oldObject.metadata.labels && oldObject.metadata.labels['app.kubernetes.io/managed-by'] == 'starling-program'"
     - name: namePrefix
       expression: "(variables.byNode ? variables.podName : variables.member) + '-'"
     - name: uri
@@ -933,7 +936,7 @@ spec:
       message: the token belongs to no pod
       reason: Forbidden
     # The rest of the name has no hyphen, so starling-1 cannot pass for starling-1-0.
-    - expression: "!variables.byMember || (variables.subject.metadata.name.startsWith(variables.namePrefix) && variables.subject.metadata.name.substring(size(variables.namePrefix)).matches('^[a-z0-9]{1,16}$'))"
+    - expression: "!variables.byMember || variables.isSweep || (variables.subject.metadata.name.startsWith(variables.namePrefix) && variables.subject.metadata.name.substring(size(variables.namePrefix)).matches('^[a-z0-9]{1,16}$'))"
       message: the name must be the pod's own name (NAMESPACE.POD for a program), a hyphen and at most 16 letters or digits
       reason: Forbidden
     - expression: "!variables.byNode || request.operation == 'DELETE' || (has(object.metadata.ownerReferences) && object.metadata.ownerReferences.size() == 1 && object.metadata.ownerReferences[0].kind == 'Pod' && object.metadata.ownerReferences[0].uid == variables.podUid)"

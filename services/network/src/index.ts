@@ -1,6 +1,7 @@
 /** What the node needs of the network. Other programs use the smaller door in library/. */
 export * from './certificates/certificate-source.ts';
 export { clusterTagOf, makeCredential, verifyCredential } from './certificates/credential.ts';
+export { sweepAbandonedRequests } from './certificates/request/abandoned-requests.ts';
 export { submitRequest } from './certificates/request/submission.ts';
 export { openRequestSource, type RequestSourceOptions } from './certificates/request-source.ts';
 export type { RevocationFilter } from './certificates/revoked.ts';

@@ -46,10 +46,28 @@ const visitor = `
       .on('error', (error) => console.log(new Date().toISOString(), error.message));
   }, ${1_000 / requestsPerSecond});`;
 
+/** Ends without any cleanup as soon as the API server has answered its CertificateRequest, and prints the answer's status. */
+const killedProgram = `
+  import { subscribe } from 'node:diagnostics_channel';
+  import { writeSync } from 'node:fs';
+  import { createRequire } from 'node:module';
+  subscribe('http.client.response.finish', ({ request, response }) => {
+    if (request.method !== 'POST') return;
+    writeSync(1, String(response.statusCode));
+    process.exit(0);
+  });
+  const { startNetwork } = await import(createRequire('/app/').resolve('starling-telemetry/network'));
+  await startNetwork({ kubernetes: { namespace: 'starling', release: 'starling' }, dataDir: '/tmp/data' });`;
+
 const inShop = (...args: string[]): Promise<string> => kubectl(['--namespace', 'shop', ...args]);
 const ofEachPod = async <T>(read: (pod: string) => Promise<T>): Promise<T[]> =>
   Promise.all((await programNames()).map(read));
 const logs = (): Promise<string[]> => ofEachPod((pod) => inShop('logs', pod));
+
+async function programRequests(): Promise<string[]> {
+  const labelSelector = 'app.kubernetes.io/managed-by=starling-program';
+  return (await list('certificaterequests', 'starling', { labelSelector })).map(({ metadata }) => metadata.name);
+}
 
 async function installStarling(): Promise<void> {
   const set = [
@@ -151,8 +169,22 @@ describe.skipIf(machinesSkipReason !== '')(`a service with three replicas${machi
     await expectMembers(promptly);
     expect(chat.texts).toHaveLength(1);
     expect(await logs()).toEqual(['', '', '']);
-    const labelSelector = 'app.kubernetes.io/managed-by=starling-program';
-    expect(await list('certificaterequests', 'starling', { labelSelector })).toEqual([]);
+    expect(await programRequests()).toEqual([]);
+  });
+
+  it('leaves no request behind for good if a pod is killed while it waits for its certificate', async () => {
+    const overrides = `--overrides=${JSON.stringify({ spec: { serviceAccountName: 'orders' } })}`;
+    const command = ['node', '--input-type=module', '--eval', killedProgram];
+    await inShop('run', 'killed', `--image=${image}`, '--restart=Never', overrides, '--command', '--', ...command);
+    await inShop('wait', 'pod/killed', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=120s');
+    // The log shows that the request was made. The request itself may be gone already, if this machine is slow.
+    expect((await inShop('logs', 'killed')).trim()).toBe('201');
+    await inShop('delete', 'pod', 'killed');
+    // A node sweeps a minute after its start, and then only every hour.
+    await kubectl(['--namespace', 'starling', 'rollout', 'restart', 'statefulset/starling']);
+    await waitForRollout('starling');
+    await expect.poll(programRequests, patiently).toEqual([]);
+    await expectMembers(patiently);
   });
 
   it('answers all requests while Starling is uninstalled and its own pods restart', async () => {

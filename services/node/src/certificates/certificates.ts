@@ -11,7 +11,7 @@ import {
 } from '@starling/network';
 import type { Settings } from '../own-settings.ts';
 
-export { certificateFile, submitRequest } from '@starling/network';
+export { certificateFile, submitRequest, sweepAbandonedRequests } from '@starling/network';
 
 /** Opens the source that the settings name. @throws StartError */
 export async function openCertificateSource(

@@ -2,7 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnNode } from '@starling/telemetry/feature';
 import { type CertificateSource, loadCertificateCheck } from '@starling/network';
-import { certificateFile, openCertificateSource, submitRequest } from '../certificates/certificates.ts';
+import {
+  certificateFile,
+  openCertificateSource,
+  submitRequest,
+  sweepAbandonedRequests,
+} from '../certificates/certificates.ts';
 import type { NodeResources } from './resources.ts';
 
 export interface OpenCertificates extends CertificateSource {
@@ -20,6 +25,7 @@ export async function openCertificates(
   );
   const { certificates } = settings;
   const hasAnchors = certificates.source === 'request' && certificates.anchors.length > 0;
+  const pause = (ms: number): Promise<void> => sleep(ms, undefined, { signal: stopping, ref: false });
   let obstacle: ReturnType<OpenCertificates['renewalObstacle']> = null;
   const source = await openCertificateSource(settings, {
     nodeId: identity.nodeId,
@@ -31,7 +37,7 @@ export async function openCertificates(
       if (kubernetesApi === null) throw new Error('certificates are requested without the Kubernetes API');
       return submitRequest(job, {
         requests: kubernetesApi.certificateRequests(job.namespace),
-        sleep: (ms) => sleep(ms, undefined, { signal: stopping, ref: false }),
+        sleep: pause,
         random,
         onWaiting: (reason, waitsFor) => {
           obstacle = waitsFor ?? null;
@@ -42,5 +48,12 @@ export async function openCertificates(
     },
     ...(hasAnchors && kubernetesApi !== null && { replaceAnchor: kubernetesApi.anchorReplacer(certificates) }),
   });
+  if (certificates.source === 'request' && kubernetesApi !== null)
+    sweepAbandonedRequests({
+      requests: kubernetesApi.certificateRequests(certificates.namespace),
+      sleep: pause,
+      wallMs: () => base.clock.now().wallMs,
+      onError: (err) => log.info({ err }, 'The abandoned certificate requests of programs stay for another hour'),
+    }).catch(() => undefined);
   return { ...source, renewalObstacle: () => obstacle };
 }

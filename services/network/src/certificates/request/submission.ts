@@ -47,6 +47,7 @@ export interface RequestCondition {
   readonly status: string;
   readonly reason?: string;
   readonly message?: string;
+  readonly lastTransitionTime?: string;
 }
 
 /** The part of a CertificateRequest that matters here. */
@@ -167,22 +168,31 @@ class Pending {
   }
 }
 
-function toResult({ namespace, name, issuer }: SigningJob, state: RequestState): SigningResult | Pending {
-  const { conditions, certificatePem } = state;
-  const find = (type: string, status: string) =>
-    conditions.find((condition) => condition.type === type && condition.status === status);
-  const denied = find('Denied', 'True');
+/** Returns null while the request is neither issued nor refused. */
+export function verdictOf(state: RequestState): SigningResult | null {
+  const denied = findCondition(state, 'Denied', 'True');
   if (denied !== undefined) return failure('denied', describe(denied));
-  const notReady = find('Ready', 'False');
+  const notReady = findCondition(state, 'Ready', 'False');
   const isOver = notReady?.reason === 'Failed' || notReady?.reason === 'Denied';
-  const failed = find('InvalidRequest', 'True') ?? (isOver ? notReady : undefined);
+  const failed = findCondition(state, 'InvalidRequest', 'True') ?? (isOver ? notReady : undefined);
   if (failed !== undefined) return failure('failed', describe(failed));
-  if (find('Ready', 'True') !== undefined && certificatePem !== null) return { ok: true, value: certificatePem };
+  const isReady = findCondition(state, 'Ready', 'True') !== undefined;
+  return isReady && state.certificatePem !== null ? { ok: true, value: state.certificatePem } : null;
+}
+
+function toResult({ namespace, name, issuer }: SigningJob, state: RequestState): SigningResult | Pending {
+  const verdict = verdictOf(state);
+  if (verdict !== null) return verdict;
+  const notReady = findCondition(state, 'Ready', 'False');
   return new Pending(
-    find('Approved', 'True') === undefined
+    findCondition(state, 'Approved', 'True') === undefined
       ? `nobody has approved the CertificateRequest ${namespace}/${name}`
       : `${issuer.kind} ${issuer.name} has not signed the CertificateRequest ${namespace}/${name}${notReady ? `: ${describe(notReady)}` : ''}`,
   );
+}
+
+function findCondition({ conditions }: RequestState, type: string, status: string): RequestCondition | undefined {
+  return conditions.find((condition) => condition.type === type && condition.status === status);
 }
 
 function describe({ type, status, reason, message }: RequestCondition): string {
