@@ -126,6 +126,7 @@ function dispatch(parts: Parts, input: Input): void {
       parts.idleMode.onJoining();
       parts.detector.start();
       parts.eventLog.start();
+      parts.isolation.start();
       parts.antiEntropy.start();
       return parts.overlay.start();
     case 'wake-up':
@@ -170,7 +171,7 @@ function dispatch(parts: Parts, input: Input): void {
       return parts.publisher.renewCredential(input.credential);
     case 'trust-changed':
       parts.admission.onTrustChanged();
-      parts.eventLog.releaseForgotten();
+      parts.eventLog.onTrustChanged();
       return parts.credentials.reverifyAll();
     case 'revocations-changed':
       return parts.applyRevocations(input.revoked);
@@ -205,7 +206,7 @@ function dispatch(parts: Parts, input: Input): void {
       return parts.context.requests.resolve(input);
     case 'stalled':
       forgetPressure(parts.context);
-      parts.isolation.onAbsence(input.milliseconds);
+      parts.isolation.onOwnAbsence(input.milliseconds);
       return parts.detector.onStalled(input.milliseconds);
     case 'lagged':
       return parts.context.slowdown.onLagged(parts.context.nowMs, parts.context.presentCount);

@@ -414,6 +414,8 @@ export const limits = {
   runPauseMs: 2_000,
   /** How often a running program asks a peer for a receipt while a bundle is unconfirmed. */
   receiptIntervalMs: 1_000,
+  /** For this time after a batch has arrived, a relay confirms the batch only if another of its peers has the batch too. */
+  freshBatchMs: 2_000,
   /** Maximum number of bundles in one receipt. */
   maxReceiptSequences: 256,
 } as const;

@@ -58,9 +58,9 @@ export function dispatchMessage(parts: Parts, peer: PeerConnection, message: Mes
       return parts.runAnnouncements.onAnnounced(peer, message.runs);
     case 'receipt-request':
       // A member that is leaving cannot keep anything.
-      return parts.publisher.isRunning ? parts.handover.onRequest(peer, message) : undefined;
+      return parts.publisher.isRunning ? parts.receipts.onRequest(peer, message) : undefined;
     case 'receipt':
-      return parts.handover.onReceipt(peer, message);
+      return parts.receipts.onReceipt(peer, message);
   }
 }
 

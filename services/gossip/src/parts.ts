@@ -28,6 +28,7 @@ import { EventRepair } from './programs/event-repair.ts';
 import { BundleHandover } from './programs/handover.ts';
 import { Isolation } from './programs/isolation.ts';
 import { PastBundles } from './programs/past-bundles.ts';
+import { Receipts } from './programs/receipts.ts';
 import { RunAnnouncements } from './programs/run-announcements.ts';
 import { Turns } from './programs/turns.ts';
 import { Questions } from './questions/questions.ts';
@@ -63,6 +64,7 @@ export class Parts {
   readonly pastBundles: PastBundles;
   readonly isolation: Isolation;
   readonly handover: BundleHandover;
+  readonly receipts: Receipts;
   readonly turns: Turns;
 
   readonly #dispatchMessage: MessageHandler;
@@ -91,6 +93,9 @@ export class Parts {
       resend: (peer, bundles) => this.eventRepair.send(peer, bundles),
       ping: (peer) => this.programQueue.isEmptyFor(peer) && this.antiEntropy.ping(peer),
     });
+    this.receipts = new Receipts(this.context, this.outbox, this.eventLog, (peer, receipt) =>
+      this.handover.onReceipt(peer, receipt),
+    );
     this.turns = new Turns(this.context, (records, eventCount) => {
       if (!this.publisher.isRunning) return;
       this.publisher.publishProgramData(records);
@@ -152,7 +157,10 @@ export class Parts {
     this.overlay = new Overlay(this.context, this.outbox, this.connections);
     this.detector = new FailureDetector(this.context, {
       onSuspected: (origins) => this.#onSuspected(origins),
-      onStateReported: (origin) => this.eventLog.onStateReported(origin),
+      onStateReported: (origin) => {
+        this.eventLog.onStateReported(origin);
+        this.isolation.onStateReported(origin);
+      },
       onUnheard: () => this.watchedNodes.askForSamples(),
       onArchived: (origin) => this.#archive(origin),
       onExpired: (origin) => this.#forget(origin),
@@ -204,7 +212,7 @@ export class Parts {
         this.connections.close(peer, peerCloseCodes.refused, 'revoked');
     for (const origin of origins.all().filter(({ id, credential }) => revoked.has(id, credential.facts)))
       this.#forget(origin);
-    this.eventLog.releaseForgotten(({ id, credential }) => revoked.has(id, credential.facts));
+    this.eventLog.onRevocationsChanged();
     this.dismissals.withdraw((author) => this.isRevoked(author));
   }
 
@@ -273,6 +281,7 @@ export class Parts {
 
   #forget(origin: Origin): void {
     this.eventLog.onForgotten(origin);
+    if (origin.isPresent) this.isolation.onOutOfReach(origin);
     this.#archive(origin);
     this.detector.forget(origin);
     this.context.origins.forget(origin);

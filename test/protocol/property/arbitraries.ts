@@ -91,8 +91,8 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     type: fc.constant('runs' as const),
     runs: few(fc.record({ prefix, incarnation: fc.nat(), sequence: fc.nat(), ageMs: fc.nat(86_400_000) })),
   }),
-  fc.record({ type: fc.constant('receipt-request' as const), incarnation: fc.nat(), sequences: few(fc.nat()) }),
-  fc.record({ type: fc.constant('receipt' as const), incarnation: fc.nat(), sequences: few(fc.nat()) }),
+  fc.record({ type: fc.constant('receipt-request' as const), prefix, incarnation: fc.nat(), sequences: few(fc.nat()) }),
+  fc.record({ type: fc.constant('receipt' as const), prefix, incarnation: fc.nat(), sequences: few(fc.nat()) }),
 );
 
 const record = fc.record({ kind: fc.nat(kinds.end - 1), payload: anyBytes(60) });

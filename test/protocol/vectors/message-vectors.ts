@@ -107,8 +107,8 @@ const messages: readonly (readonly [string, Message])[] = [
   ['branch to a seed', { type: 'branch', role: 'dependent', address: '192.168.1.11:9740', lanId: bytes(8) }],
   ['branch to a neighbour', { type: 'branch', role: 'served', address: '', lanId: bytes(0) }],
   ['runs', { type: 'runs', runs: [{ prefix: bytes(8), incarnation: 2, sequence: 300, ageMs: 2_000 }] }],
-  ['receipt-request', { type: 'receipt-request', incarnation: 2, sequences: [5, 300] }],
-  ['receipt without a bundle', { type: 'receipt', incarnation: 2, sequences: [] }],
+  ['receipt-request', { type: 'receipt-request', prefix: bytes(8), incarnation: 2, sequences: [5, 300] }],
+  ['receipt without a bundle', { type: 'receipt', prefix: bytes(8), incarnation: 2, sequences: [] }],
 ];
 
 export function messageVectors(): Plain {

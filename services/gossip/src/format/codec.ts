@@ -113,7 +113,8 @@ export function encodeMessage(message: Message, allocator?: Allocator): Uint8Arr
       break;
     case 'receipt-request':
     case 'receipt':
-      message.sequences.reduce((list, sequence) => list.varint(sequence), writer.varint(message.incarnation));
+      writer.bytes(message.prefix).varint(message.incarnation);
+      for (const sequence of message.sequences) writer.varint(sequence);
       break;
   }
   return writer.finish();
@@ -239,8 +240,9 @@ function readAnnouncedRun(reader: Reader): AnnouncedRun {
 }
 
 function readReceipt(reader: Reader): Omit<Receipt, 'type'> {
+  const prefix = readPrefix(reader);
   const incarnation = reader.varint();
-  return { incarnation, sequences: readMany(reader, limits.maxReceiptSequences, () => reader.varint()) };
+  return { prefix, incarnation, sequences: readMany(reader, limits.maxReceiptSequences, () => reader.varint()) };
 }
 
 function readExchange(reader: Reader, type: 'question' | 'answer'): Message {

@@ -157,9 +157,11 @@ export interface Runs {
   readonly runs: readonly AnnouncedRun[];
 }
 
-/** A request lists bundles of its sender, and the receipt repeats the sequences that the peer has (PROTOCOL 7.21). */
+/** A request lists bundles of a program, and the receipt repeats the sequences that the peer has (PROTOCOL 7.21). */
 export interface Receipt {
   readonly type: 'receipt-request' | 'receipt';
+  /** First 8 bytes of the program's id. */
+  readonly prefix: Uint8Array;
   readonly incarnation: number;
   readonly sequences: readonly number[];
 }

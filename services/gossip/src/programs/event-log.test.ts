@@ -133,24 +133,18 @@ it('a false announcement hides no later event', () => {
   rig.receive(relay, { type: 'runs', runs: [{ prefix, incarnation: 1, sequence: 1_000, ageMs: 0 }] });
   rig.advance(8_000);
   pushBatch(1);
-  expect(seen()).toEqual([1]);
-});
-
-it('a member that was stalled for longer than its peers remember a sender reports a gap under its own id', () => {
-  const { rig } = setUp();
-  for (const milliseconds of [60_000, limits.retentionMs]) rig.feed({ type: 'stalled', milliseconds });
-  expect(rig.all('events-missed').map(({ origin }) => origin)).toEqual([rig.key.id]);
+  expect(seen().at(-1)).toBe(1);
 });
 
 it('a false announcement cannot make a node a sender, whose death would be a gap', () => {
-  const { rig, relay, push, seen } = setUp();
+  const { rig, relay, push } = setUp();
   push(1, introduction, { incarnation: 2 });
   const prefix = program.publicKey.subarray(0, 8);
   rig.receive(relay, { type: 'runs', runs: [{ prefix, incarnation: 1, sequence: 1, ageMs: 0 }] });
   push(2, [sampleRecord()], { incarnation: 2 });
   rig.advance(60_000);
   expect(rig.all('member-changed').at(-1)?.state).toBe('failed');
-  expect(seen()).toEqual([]);
+  expect(rig.all('events-missed').map(({ origin }) => origin)).not.toContain(program.id);
 });
 
 it('an announced run that finds no room is a gap', () => {

@@ -9,7 +9,8 @@
  */
 import type { BundleArrival } from '../admission/bundle-checks.ts';
 import { type DecodedBundle, kinds } from '../format/bundle.ts';
-import type { NodeId } from '../format/bytes.ts';
+import { type NodeId, toHex } from '../format/bytes.ts';
+import { prefixBytes } from '../format/codec.ts';
 import { type BatchHeader, batchHeaderOf } from '../format/events.ts';
 import { batchCountOf } from '../format/farewell.ts';
 import { limits } from '../limits.ts';
@@ -24,7 +25,6 @@ import { EventSender } from './event-sender.ts';
 interface LoggedBatch extends Batch {
   readonly sender: EventSender;
   readonly run: EventRun;
-  readonly untilMs: number;
 }
 
 export interface EventLogListener {
@@ -42,6 +42,8 @@ export class EventLog {
   readonly #listener: EventLogListener;
   /** A sender outlasts its origin, which may be forgotten during a partition and must not repeat its events afterwards. */
   readonly #senders = new BoundedMap<NodeId, EventSender>(limits.maxOrigins);
+  /** An announcement names a sender by its prefix, also after the sender's tombstone is gone. */
+  readonly #idsByPrefix = new BoundedMap<string, NodeId>(limits.maxOrigins);
   /** Until when each forgotten origin is kept. The earliest time comes first. */
   readonly #forgottenUntilMs = new BoundedMap<EventSender, number>(limits.maxForgottenSenders, (sender) =>
     this.#release(sender),
@@ -88,8 +90,16 @@ export class EventLog {
   }
 
   findByPrefix(prefix: Uint8Array): EventSender | undefined {
-    const { origins } = this.#context;
-    return this.#senders.get(origins.findByPrefix(prefix)?.id ?? origins.newestForgotten(prefix)?.bundle.origin ?? '');
+    return this.#senders.get(this.#idsByPrefix.get(toHex(prefix)) ?? '');
+  }
+
+  /** Returns the current and the logged bundles of an incarnation, by their sequence. */
+  bundlesOf(id: NodeId, incarnation: number): Map<number, StoredBundle> {
+    const origin = this.#context.origins.get(id);
+    const run = this.#senders.get(id)?.find(incarnation);
+    const current = origin?.incarnation === incarnation ? origin.bundles : [];
+    const logged = run?.batches.map(({ stored }) => stored) ?? [];
+    return new Map([...current, ...logged].map((stored) => [stored.bundle.sequence, stored]));
   }
 
   /** Whether the bundle has a batch or a farewell that this member still wants, although the bundle is superseded. */
@@ -158,16 +168,33 @@ export class EventLog {
     if (sender === undefined) return;
     if (origin.state !== 'failed') this.onSilent(origin);
     const isWanted = sender.runs.some((run) => run.lastSequence > 0 || run.needsRepair);
-    if (!isWanted) return void this.#senders.delete(origin.id);
+    if (!isWanted) {
+      this.#idsByPrefix.delete(toHex(sender.prefix));
+      return void this.#senders.delete(origin.id);
+    }
     if (!origin.isTrusted || revoked.has(origin.id, origin.credential.facts)) return this.#release(sender);
     this.#forgottenUntilMs.set(sender, nowMs + limits.retentionMs);
     timers.setNoLaterThan('events', nowMs + limits.retentionMs);
   }
 
-  /** Nothing verifies the credential of a forgotten origin again, so a change of the roots or revocations ends its events. */
-  releaseForgotten(isAffected: (origin: Origin) => boolean = () => true): void {
+  /** Stops serving the events of forgotten origins that are revoked. */
+  onRevocationsChanged(): void {
     for (const sender of this.#forgottenUntilMs.keys())
-      if (sender.origin !== null && isAffected(sender.origin)) this.#release(sender);
+      if (sender.origin !== null && this.#context.revoked.has(sender.id, sender.origin.credential.facts))
+        this.#release(sender);
+  }
+
+  /** Verifies each forgotten origin as of its last heartbeat, and stops serving its events if its root is gone. */
+  onTrustChanged(): void {
+    const { now, nowMs, requests } = this.#context;
+    for (const sender of this.#forgottenUntilMs.keys()) {
+      const { origin } = sender;
+      if (origin === null) continue;
+      const atMs = now.wallMs - (nowMs - origin.heartbeatCreatedAtMs);
+      requests.verifyCredential(origin.credential.bytes, atMs, ({ ok }) => {
+        if (!ok && sender.origin === origin) this.#release(sender);
+      });
+    }
   }
 
   /** Call this method when the timer `events` is due. */
@@ -184,6 +211,7 @@ export class EventLog {
     const sender = this.#senders.get(origin.id) ?? new EventSender(origin, this.#context);
     // A full map evicts the sender that was set longest ago, and an evicted sender that still runs would repeat its batches.
     this.#senders.set(origin.id, sender);
+    this.#idsByPrefix.set(origin.id.slice(0, 2 * prefixBytes), origin.id);
     // A forgotten origin has returned.
     if (sender.origin !== origin) this.#forgottenUntilMs.delete(sender);
     sender.origin = origin;
@@ -243,7 +271,7 @@ export class EventLog {
     if (!run.isAnchored && !this.#hasJoined && isUnderWay) run.skip(number - 1, stored.bundle.sequence - 1);
     run.isAnchored = true;
     if (!this.#wants(run, number)) return;
-    const batch = { number, stored, sender, run, untilMs: this.#context.nowMs + limits.eventLogMs };
+    const batch = { number, stored, sender, run, arrivedAtMs: this.#context.nowMs };
     run.add(batch);
     this.#log.push(batch);
     this.#logBytes += stored.bundle.bytes.length;
@@ -265,8 +293,9 @@ export class EventLog {
   #trim(): void {
     const { nowMs, timers } = this.#context;
     for (let oldest = this.#log[0]; oldest !== undefined; oldest = this.#log[0]) {
-      if (oldest.untilMs > nowMs && this.#logBytes <= limits.maxEventLogBytes)
-        return timers.setNoLaterThan('events', oldest.untilMs + expiryStepMs);
+      const untilMs = oldest.arrivedAtMs + limits.eventLogMs;
+      if (untilMs > nowMs && this.#logBytes <= limits.maxEventLogBytes)
+        return timers.setNoLaterThan('events', untilMs + expiryStepMs);
       const { sender, run, number, stored } = oldest;
       // A batch that still waits is passed on first.
       if (number >= (run.firstWaiting?.number ?? Number.POSITIVE_INFINITY)) sender.giveUp(run);

@@ -5,6 +5,7 @@ import type { StoredBundle } from '../state/stored-bundle.ts';
 export interface Batch {
   readonly number: number;
   readonly stored: StoredBundle;
+  readonly arrivedAtMs: number;
 }
 
 export interface RunListener {

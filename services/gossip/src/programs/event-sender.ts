@@ -11,6 +11,7 @@ import { type Batch, EventRun, type RunListener } from './event-run.ts';
 
 export class EventSender implements RunListener {
   readonly id: NodeId;
+  readonly prefix: Uint8Array;
   /** A forgotten origin stays here for a while, since a peer needs its credential to accept its events. Then it is null. */
   origin: Origin | null;
   /** In the order of their incarnations. */
@@ -24,6 +25,7 @@ export class EventSender implements RunListener {
 
   constructor(origin: Origin, context: Context) {
     this.id = origin.id;
+    this.prefix = origin.prefix;
     this.origin = origin;
     this.#context = context;
   }
@@ -32,10 +34,14 @@ export class EventSender implements RunListener {
     return this.runs.findLast((run) => run.incarnation === incarnation);
   }
 
+  hasDropped(incarnation: number): boolean {
+    return incarnation <= this.#droppedIncarnation;
+  }
+
   /** Returns the run of this incarnation, and adds the run if it is new. Returns undefined if the run was dropped. */
   open(incarnation: number): EventRun | undefined {
     const known = this.find(incarnation);
-    if (known !== undefined || incarnation <= this.#droppedIncarnation) return known;
+    if (known !== undefined || this.hasDropped(incarnation)) return known;
     const index = this.runs.findLastIndex((run) => run.incarnation < incarnation) + 1;
     const isAnchored = this.runs[index - 1]?.isAnchored === true;
     this.runs.splice(index, 0, new EventRun(incarnation, isAnchored, this.#context.nowMs));

@@ -36,11 +36,13 @@ function setUp(names: readonly string[]) {
 
 it('a program sends a batch again until a receipt lists it, and then waits for the receipt of its farewell', () => {
   const { rig, peer } = setUp([protocolCapabilities.keepsEvents]);
-  const confirm = (sequences: number[]) => rig.receive(peer, { type: 'receipt', incarnation: 1, sequences });
+  const prefix = rig.key.publicKey.subarray(0, 8);
+  const confirm = (sequences: number[]) => rig.receive(peer, { type: 'receipt', prefix, incarnation: 1, sequences });
   rig.advance(300);
   expect(messagesOfType(rig, peer, 'receipt-request').at(-1)?.sequences).toEqual([2]);
   confirm([]);
-  expect([rig.pushedTo(peer, 'graft').length, rig.engine.unconfirmed().events]).toEqual([1, 2]);
+  // The peer may lack the first bundle too, which has the credential.
+  expect([rig.pushedTo(peer, 'graft').length, rig.engine.unconfirmed().events]).toEqual([2, 2]);
   confirm([2]);
   expect(rig.engine.unconfirmed().events).toBe(0);
   rig.feed({ type: 'leaving' });

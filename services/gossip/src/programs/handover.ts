@@ -5,7 +5,9 @@
 import type { Outbox } from '../dissemination/outbox.ts';
 import type { Unconfirmed } from '../engine-interface.ts';
 import { type BundleRecord, kinds } from '../format/bundle.ts';
+import { fromHex } from '../format/bytes.ts';
 import { protocolCapabilities } from '../format/capabilities.ts';
+import { prefixBytes } from '../format/codec.ts';
 import type { Receipt } from '../format/message.ts';
 import { limits } from '../limits.ts';
 import type { Context } from '../state/context.ts';
@@ -119,18 +121,8 @@ export class BundleHandover {
       this.#ask(connected[this.#peerIndex++ % connected.length] as PeerConnection, due);
   }
 
-  /** Tells the peer which of its own bundles this member has. */
-  onRequest(peer: PeerConnection, { incarnation, sequences }: Receipt): void {
-    const held = this.#bundlesOf(peer.id ?? '', incarnation);
-    this.#outbox.send(peer, {
-      type: 'receipt',
-      incarnation,
-      sequences: sequences.filter((sequence) => held.has(sequence)),
-    });
-  }
-
   onReceipt(peer: PeerConnection, { incarnation, sequences }: Receipt): void {
-    const { config, nowMs } = this.#context;
+    const { config, origins, nowMs } = this.#context;
     const confirmed = new Set(sequences);
     this.#unconfirmed = this.#unconfirmed.filter(
       (own) => own.incarnation !== incarnation || !confirmed.has(own.sequence),
@@ -139,11 +131,11 @@ export class BundleHandover {
       (own) => own.incarnation === incarnation && own.atMs + limits.graftDelayMs <= nowMs,
     );
     if (overdue.length === 0) return;
-    const held = this.#bundlesOf(config.self, incarnation);
-    this.#listener.resend(
-      peer,
-      overdue.flatMap(({ sequence }) => held.get(sequence) ?? []),
-    );
+    const held = this.#log.bundlesOf(config.self, incarnation);
+    // A peer confirms nothing while it lacks the bundle with the credential.
+    const credential = sequences.length === 0 ? origins.get(config.self)?.currentBundle(kinds.credential) : undefined;
+    const bundles = overdue.flatMap(({ sequence }) => held.get(sequence) ?? []);
+    this.#listener.resend(peer, credential === undefined ? bundles : [credential, ...bundles]);
   }
 
   onDigestReply(peer: PeerConnection): void {
@@ -154,23 +146,15 @@ export class BundleHandover {
   }
 
   #ask(peer: PeerConnection, due: readonly OwnBundle[]): void {
-    const { capabilities, incarnation, nowMs } = this.#context;
+    const { capabilities, config, incarnation, nowMs } = this.#context;
     if (capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) {
       const sequences = due.slice(0, limits.maxReceiptSequences).map(({ sequence }) => sequence);
-      return this.#outbox.send(peer, { type: 'receipt-request', incarnation, sequences });
+      const prefix = (fromHex(config.self) as Uint8Array).subarray(0, prefixBytes);
+      return this.#outbox.send(peer, { type: 'receipt-request', prefix, incarnation, sequences });
     }
     // A peer of an earlier release can only show that it still answers. A new connection needs time for the earlier bundles.
     const isSettled =
       nowMs >= peer.openedAtMs + limits.receiptIntervalMs && capabilities.peerHas(peer, kinds.capabilities);
     if (isSettled && this.#listener.ping(peer)) this.#pinged.set(peer, due);
-  }
-
-  /** Returns the current and the logged bundles of an incarnation, by their sequence. */
-  #bundlesOf(id: string, incarnation: number): Map<number, StoredBundle> {
-    const origin = this.#context.origins.get(id);
-    const run = this.#log.senderOf(id)?.find(incarnation);
-    const current = origin?.incarnation === incarnation ? origin.bundles : [];
-    const logged = run?.batches.map(({ stored }) => stored) ?? [];
-    return new Map([...current, ...logged].map((stored) => [stored.bundle.sequence, stored]));
   }
 }

@@ -3,14 +3,16 @@
  * when the run has paused, and tells a new peer of all recent runs. So a member that was stalled or cut off learns even of a
  * short job that has come and gone meanwhile.
  *
- * An announcement is not signed, so it only causes requests. Signed bundles decide which batches exist.
+ * A run is announced even if its events are gone, and an announced run that no peer sends is a gap. So no limit of the log and
+ * no change of the roots hides a loss. An announcement is not signed, so only signed bundles decide which batches exist.
  */
 import { isTooBusyForRepair } from '../admission/program-limits.ts';
 import type { Outbox } from '../dissemination/outbox.ts';
 import { toHex } from '../format/bytes.ts';
 import { protocolCapabilities } from '../format/capabilities.ts';
-import type { AnnouncedRun } from '../format/message.ts';
+import type { AnnouncedRun, BundleId } from '../format/message.ts';
 import { limits } from '../limits.ts';
+import { BoundedMap } from '../state/bounded-map.ts';
 import type { Context } from '../state/context.ts';
 import type { Origin } from '../state/origin.ts';
 import type { PeerConnection } from '../state/peers.ts';
@@ -18,11 +20,14 @@ import type { EventLog } from './event-log.ts';
 import type { EventRun } from './event-run.ts';
 import type { EventSender } from './event-sender.ts';
 
-/** A run of which peers have announced more than this member has. */
-interface MissingRun extends Omit<AnnouncedRun, 'ageMs'> {
+interface KnownRun extends BundleId {
   readonly lastAtMs: number;
-  /** The peer to ask next comes first. */
-  readonly announcers: PeerConnection[];
+}
+
+/** A run of which peers have announced more than this member has. */
+interface MissingRun extends KnownRun {
+  /** The latest announcer comes first. */
+  readonly announcers: readonly PeerConnection[];
   requests: number;
 }
 
@@ -35,6 +40,8 @@ export class RunAnnouncements {
   readonly #newPeers = new Set<PeerConnection>();
   /** By prefix and incarnation. */
   readonly #missing = new Map<string, MissingRun>();
+  /** The announced runs that no peer has sent, by prefix and incarnation. This member announces them in turn. */
+  readonly #lost = new BoundedMap<string, KnownRun>(limits.maxMissing);
 
   constructor(context: Context, outbox: Outbox, log: EventLog) {
     this.#context = context;
@@ -54,7 +61,7 @@ export class RunAnnouncements {
     const paused = [...this.#news].filter(([run]) => run.lastAtMs + limits.runPauseMs <= nowMs);
     for (const [run] of paused) this.#news.delete(run);
     if (this.#news.size > 0) timers.setNoLaterThan('announce-runs', nowMs + limits.dataAnnounceIntervalMs);
-    const runs = paused.flatMap(([run, sender]) => this.#describe(sender, run));
+    const runs = paused.map(([run, sender]) => knownRunOf(sender, run));
     for (const peer of peers.connected()) this.#send(peer, runs);
   }
 
@@ -73,10 +80,8 @@ export class RunAnnouncements {
       if (!this.#context.capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) continue;
       this.#newPeers.delete(peer);
       const senders = [...this.#log.senders()];
-      this.#send(
-        peer,
-        senders.flatMap((sender) => sender.runs.flatMap((run) => this.#describe(sender, run))),
-      );
+      const logged = senders.flatMap((sender) => sender.runs.map((run) => knownRunOf(sender, run)));
+      this.#send(peer, [...logged, ...this.#lost.values()]);
     }
   }
 
@@ -86,7 +91,7 @@ export class RunAnnouncements {
       const lastAtMs = nowMs - ageMs;
       // An older run that has ended before this member's start is of no use to this member or to its peers.
       if (ageMs > limits.eventLogMs && this.#log.precedesStart(lastAtMs)) continue;
-      const key = `${toHex(prefix)} ${incarnation}`;
+      const key = keyOf({ prefix, incarnation });
       const known = this.#missing.get(key);
       const others = known?.announcers.filter((other) => other !== peer) ?? [];
       const announcers = [peer, ...others].slice(0, limits.maxAnnouncers);
@@ -115,12 +120,21 @@ export class RunAnnouncements {
   /** Call this method when the timer `fetch-runs` is due. */
   fetch(): void {
     const { nowMs, timers, slowdown, catchUpPhase } = this.#context;
+    const lost: KnownRun[] = [];
     for (const [key, missing] of catchUpPhase.isActive ? [] : this.#missing) {
-      const peer = missing.announcers.shift();
-      if (peer === undefined || missing.requests >= limits.maxEventRequests || !this.#lacks(missing))
+      if (!this.#lacks(missing)) {
         this.#missing.delete(key);
-      else if (peer.phase === 'connected') this.#request(peer, missing);
+      } else if (missing.requests < limits.maxEventRequests) {
+        this.#request(missing);
+      } else {
+        const { prefix, incarnation, sequence, lastAtMs } = missing;
+        const run = { prefix, incarnation, sequence, lastAtMs };
+        this.#missing.delete(key);
+        this.#lost.set(key, run);
+        lost.push(run);
+      }
     }
+    this.#reportLost(lost);
     if (this.#missing.size > 0) timers.setNoLaterThan('fetch-runs', nowMs + 2 * slowdown.factor * limits.graftDelayMs);
   }
 
@@ -130,9 +144,27 @@ export class RunAnnouncements {
     this.#context.emit({ type: 'events-missed', origin: this.#context.config.self });
   }
 
-  #request(peer: PeerConnection, missing: MissingRun): void {
-    const { prefix, incarnation } = missing;
-    missing.announcers.push(peer);
+  /** The members behind this member lack these runs too, unless another path has brought the runs to them. */
+  #reportLost(runs: readonly KnownRun[]): void {
+    const { peers, config } = this.#context;
+    for (const peer of peers.connected()) this.#send(peer, runs);
+    const owed = runs.filter(({ lastAtMs }) => !this.#log.precedesStart(lastAtMs));
+    for (const origin of new Set(owed.map(({ prefix }) => this.#log.findByPrefix(prefix)?.id ?? config.self)))
+      this.#context.emit({ type: 'events-missed', origin });
+  }
+
+  /** Asks the announcers in turn, or the other peers if the announcers are gone. */
+  #request(missing: MissingRun): void {
+    const { peers, nowMs } = this.#context;
+    const { prefix, incarnation, announcers } = missing;
+    const connected = announcers.filter(({ phase }) => phase === 'connected');
+    const candidates = connected.length > 0 ? connected : peers.connected();
+    const peer = candidates[missing.requests % candidates.length];
+    if (peer === undefined) {
+      // A member that is cut off keeps its requests for as long as its peers keep the batches.
+      if (nowMs > missing.lastAtMs + limits.eventLogMs) missing.requests += 1;
+      return;
+    }
     this.#expectIfEarlier(missing);
     const origin = this.#context.origins.findByPrefix(prefix);
     // The comparison with a new peer brings the current records anyway.
@@ -147,24 +179,36 @@ export class RunAnnouncements {
     if (origin !== null && incarnation < origin.incarnation) this.#log.expectEarlierRun(origin, incarnation, lastAtMs);
   }
 
-  #lacks({ prefix, incarnation, sequence }: MissingRun): boolean {
+  #lacks(missing: MissingRun): boolean {
+    const { origins, config } = this.#context;
+    const { prefix, incarnation, sequence } = missing;
+    if ((this.#lost.get(keyOf(missing))?.sequence ?? 0) >= sequence) return false;
     const sender = this.#log.findByPrefix(prefix);
-    if (sender?.id === this.#context.config.self) return false;
-    const run = sender?.find(incarnation);
+    // The log drops a forgotten sender that has left without any event. A peer that has missed the farewell announces a crash.
+    if (sender === undefined)
+      return sequence > 1 || origins.newestForgotten(prefix)?.bundle.incarnation !== incarnation;
+    if (sender.id === config.self || sender.hasDropped(incarnation)) return false;
+    const run = sender.find(incarnation);
     // Sequence 1 stands for a crash before any batch.
     return run === undefined || Math.max(1, run.lastSequence) < sequence;
   }
 
-  /** Returns nothing for a run that has no events, that is too old, or that this member could not send. */
-  #describe({ origin }: EventSender, { incarnation, lastSequence, lastAtMs }: EventRun): AnnouncedRun[] {
-    const ageMs = this.#context.nowMs - lastAtMs;
-    if (lastSequence === 0 || ageMs > limits.retentionMs || origin?.isTrusted !== true) return [];
-    return [{ prefix: origin.prefix, incarnation, sequence: lastSequence, ageMs }];
-  }
-
-  #send(peer: PeerConnection, runs: readonly AnnouncedRun[]): void {
-    if (!this.#context.capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) return;
+  /** Omits the runs that have no events, or that are too old. */
+  #send(peer: PeerConnection, known: readonly KnownRun[]): void {
+    const { capabilities, nowMs } = this.#context;
+    if (!capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) return;
+    const runs = known
+      .map(({ lastAtMs, ...id }) => ({ ...id, ageMs: nowMs - lastAtMs }))
+      .filter(({ sequence, ageMs }) => sequence > 0 && ageMs <= limits.retentionMs);
     for (let from = 0; from < runs.length; from += limits.maxRequestedOrigins)
       this.#outbox.send(peer, { type: 'runs', runs: runs.slice(from, from + limits.maxRequestedOrigins) });
   }
+}
+
+function keyOf({ prefix, incarnation }: Omit<BundleId, 'sequence'>): string {
+  return `${toHex(prefix)} ${incarnation}`;
+}
+
+function knownRunOf({ prefix }: EventSender, { incarnation, lastSequence, lastAtMs }: EventRun): KnownRun {
+  return { prefix, incarnation, sequence: lastSequence, lastAtMs };
 }

@@ -83,8 +83,8 @@ export interface Broadcast {
 
 export interface Gap {
   /**
-   * The member of which events were lost, or may have been lost. They may have had any topic. If this member was cut off for
-   * so long that the senders are unknown, the origin is this member itself.
+   * The member of which events were lost, or may have been lost. They may have had any topic. If the sender is unknown, the
+   * origin is this member itself.
    */
   readonly origin: Member;
 }

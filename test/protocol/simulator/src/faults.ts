@@ -1,6 +1,7 @@
 /** Injected faults: crashes, lost disks, partitions, wrong clocks, slow machines. */
 import type { Run } from './run.ts';
-import type { Disk, SimulatedNode } from './simulated-node.ts';
+import type { Disk, Roots, SimulatedNode } from './simulated-node.ts';
+import { toyCredentialUnder } from './toy-crypto.ts';
 import { faultFreeLinks } from './link-faults.ts';
 
 export const diskFates = ['kept', 'old', 'lost'] as const;
@@ -29,6 +30,15 @@ export function clone(run: Run, node: SimulatedNode): SimulatedNode {
   copy.disk = disk;
   run.world.start(copy);
   return copy;
+}
+
+/** Gives a machine the roots of the next step of a rotation. A running process renews its credential if the signer is new. */
+export function changeRoots({ world }: Run, node: SimulatedNode, roots: Roots): void {
+  const isNewSigner = roots.signer !== node.roots.signer;
+  node.roots = roots;
+  if (isNewSigner)
+    world.give(node, { type: 'credential-renewed', credential: toyCredentialUnder(node.key, roots.signer) });
+  else world.give(node, { type: 'trust-changed' });
 }
 
 /** Splits the network into parts that do not reach each other. With `one-way`, part 0 reaches the others but receives nothing. */

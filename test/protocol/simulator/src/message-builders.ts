@@ -30,8 +30,8 @@ const shortest: { readonly [T in Message['type']]: Extract<Message, { type: T }>
   question: { type: 'question', ...exchange, asked: [] },
   answer: { type: 'answer', ...exchange, origin: nothing },
   runs: { type: 'runs', runs: [] },
-  'receipt-request': { type: 'receipt-request', incarnation: 0, sequences: [] },
-  receipt: { type: 'receipt', incarnation: 0, sequences: [] },
+  'receipt-request': { type: 'receipt-request', prefix: new Uint8Array(8), incarnation: 0, sequences: [] },
+  receipt: { type: 'receipt', prefix: new Uint8Array(8), incarnation: 0, sequences: [] },
 };
 const pushes: Readonly<Record<Push['path'], string>> = {
   eager: 'push eager',

@@ -3,7 +3,7 @@ import { createEngine, type Engine, type EngineConfig, type Input, seededRandom 
 import { kindRoles } from './bundles.ts';
 import { gauges } from './bundles.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import { clusterTag, toyCredential, toyCredentialFacts } from './toy-crypto.ts';
+import { clusterTag, toyCredentialUnder, toyCredentialFacts } from './toy-crypto.ts';
 
 /** The core of another commit, such as an earlier release, and the share of the nodes that run this core. */
 export interface OtherCore {
@@ -38,7 +38,7 @@ export function createSimulatedEngine(
     clusterTag,
     self: node.key.id,
     incarnation: node.disk.incarnation,
-    credential: toyCredential(node.key),
+    credential: toyCredentialUnder(node.key, node.roots.signer),
     descriptor: {
       name: `node-${node.index}`,
       version: 'sim',

@@ -7,6 +7,12 @@ import type { ToyKey } from './toy-crypto.ts';
 /** Wall time when virtual time begins, milliseconds since 1970. */
 export const epochMs = 1_790_000_000_000;
 
+export interface Roots {
+  readonly signer: number;
+  /** Null if the machine trusts every root. */
+  readonly trusted: readonly number[] | null;
+}
+
 /** What survives a crash. */
 export interface Disk {
   readonly key: ToyKey;
@@ -44,6 +50,8 @@ export class SimulatedNode {
   labels: Readonly<Record<string, string>> = {};
   /** The names that its next process announces, unless that process runs another core. */
   capabilities: readonly string[] = [];
+  /** The number of the root that signs this machine's credential, and the numbers of the roots that the machine trusts. */
+  roots: Roots = { signer: 0, trusted: null };
   /** Overrides the world's setting for its next process. */
   connections: EngineConfig['connections'] | null = null;
   /** Number of processes started so far. Inputs for an earlier process are dropped. */

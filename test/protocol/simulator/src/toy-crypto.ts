@@ -90,6 +90,15 @@ export function toyCredential(
   );
 }
 
+/** A credential under one of several roots. The start of its validity, which nothing else reads, holds the root's number. */
+export function toyCredentialUnder(key: ToyKey, rootNumber: number): Uint8Array {
+  return toyCredential(key, { notBeforeS: rootNumber });
+}
+
+export function rootNumberOf(credential: Uint8Array): number {
+  return decodeCredential(credential)?.notBeforeS ?? 0;
+}
+
 const authority = new Uint8Array(32).fill(0xca);
 const root = new Uint8Array(32).fill(0xaa);
 

@@ -14,9 +14,9 @@ import {
 import { EventQueue } from './event-queue.ts';
 import type { CallEvent, PendingInput, DeliveryEvent, WakeupEvent } from './event.ts';
 import { type SimulatedLink, SimulatedNode } from './simulated-node.ts';
-import { createSimulatedEngine, type WorldOptions } from './process.ts';
+import { createSimulatedEngine, type CredentialResult, type WorldOptions } from './process.ts';
 import { InterningMemory } from './interning-allocator.ts';
-import { type ToyKey, toyKey, toySign, toyVerify } from './toy-crypto.ts';
+import { rootNumberOf, type ToyKey, toyKey, toySign, toyVerify } from './toy-crypto.ts';
 import { Trace } from './trace.ts';
 import type { Watcher } from './watcher.ts';
 import { SimulatedTransport } from './simulated-transport.ts';
@@ -278,7 +278,7 @@ export class World {
         return this.#queueVerdict(node, {
           type: 'credential-verified',
           request: output.request,
-          result: this.#shared.verdict(output.credential),
+          result: this.#verdictOf(node, output.credential),
         });
       case 'measure':
         if (node.role === 'sampling') this.#sampleNow(node);
@@ -293,6 +293,11 @@ export class World {
       default:
         for (const watcher of this.#watchers) watcher.onEvent?.(node, output);
     }
+  }
+
+  #verdictOf({ roots }: SimulatedNode, credential: Uint8Array): CredentialResult {
+    const isTrusted = roots.trusted?.includes(rootNumberOf(credential)) ?? true;
+    return isTrusted ? this.#shared.verdict(credential) : { ok: false, reason: 'untrusted-chain' };
   }
 
   /** Signs with the key of the node and tells the watchers. */

@@ -1,14 +1,15 @@
 /**
- * Short jobs, rollouts and crashes of programs during stalls, cuts, loss and restarts of relays (PROTOCOL 7.16 to 7.21).
- * Every member must get each accepted event. A gap may replace an event only if its sender has crashed, or if the network
- * was split for nearly as long as the log lasts.
+ * Short jobs, rollouts and crashes of programs during stalls, cuts, loss, restarts of relays and rotations of the root
+ * (PROTOCOL 7.16 to 7.21). Every member must get each accepted event. A gap may replace an event only if its sender has
+ * crashed, if the member stayed cut off from the sender until the event's life had ended, or if a later run of the sender
+ * has overtaken the event.
  */
 import { EventLedger } from '../event-ledger.ts';
-import { partitionNetwork, restart } from '../faults.ts';
+import { changeRoots, partitionNetwork, restart } from '../faults.ts';
 import { faultFreeLinks } from '../link-faults.ts';
 import type { Plan } from '../plan.ts';
 import type { Run } from '../run.ts';
-import type { SimulatedNode } from '../simulated-node.ts';
+import type { Roots, SimulatedNode } from '../simulated-node.ts';
 
 const episodeSeconds = 25;
 const longCutSeconds = 50;
@@ -24,6 +25,7 @@ class Story {
   /** In half of the runs, the programs advertise no address, so they meet only through the relays. */
   readonly #isStar: boolean;
   #replica: SimulatedNode;
+  #roots: Roots = { signer: 0, trusted: [0] };
 
   constructor(run: Run) {
     this.#run = run;
@@ -35,7 +37,6 @@ class Story {
     this.#cronJob = this.#add(false);
     this.#replica = this.#add(true);
     for (const program of [...this.#caches, this.#replica]) run.world.start(program);
-    this.#within(2, () => this.#runJob(this.#cronJob));
   }
 
   /** Plays one fault. Meanwhile the replica sends steadily, and other programs come and go. */
@@ -51,7 +52,17 @@ class Story {
     this.#within(8, () => this.#runJob(this.#add(true)));
     if (random() < 0.5) this.#within(6, () => this.#runJob(this.#cronJob, () => this.#runJob(this.#cronJob)));
     if (random() < 0.5) this.#within(10, () => this.#rollOut());
+    if (random() < 0.8) this.#within(12, () => this.#rotateRoot());
     this.#run.advance(seconds);
+  }
+
+  /** Takes the next of the three steps: trust a new root, sign with the new root, and remove the old root. */
+  #rotateRoot(): void {
+    const { signer, trusted } = this.#roots;
+    if (trusted?.length === 1) this.#roots = { signer, trusted: [signer, signer + 1] };
+    else if (trusted?.[0] === signer) this.#roots = { signer: signer + 1, trusted };
+    else this.#roots = { signer, trusted: [signer] };
+    for (const node of this.#run.world.nodes) this.#within(3, () => changeRoots(this.#run, node, this.#roots));
   }
 
   // Each fault returns the length of its episode in seconds.
@@ -74,9 +85,7 @@ class Story {
   #restartRelay(): number {
     const { world, random } = this.#run;
     const relay = this.#one(this.#relays);
-    // An event whose only holder is killed ends with that holder, so a lone relay is killed only before the first event.
-    if (random() < 0.5)
-      this.#within(this.#relays.length > 1 ? 8 : 0, () => restart(this.#run, [relay], 3 * random(), 'kept'));
+    if (random() < 0.5) this.#within(8, () => restart(this.#run, [relay], 3 * random(), 'kept'));
     else this.#within(8, () => this.ledger.stop(relay, () => world.start(relay)));
     return episodeSeconds;
   }
@@ -86,8 +95,6 @@ class Story {
     if (random() < 0.5) this.#isolate(this.#one(this.#caches), this.#outageMs());
     this.#within(8, () => {
       const crashed = this.#replica;
-      // Nobody can notice the crash of a program that has never appeared.
-      if (crashed.engine?.knowsAllMembers() !== true || crashed.engine.bundlesOf(crashed.key.id).length === 0) return;
       this.ledger.broadcast(crashed);
       if (random() < 0.5) return restart(this.#run, [crashed], 2 * random(), 'kept');
       world.crash(crashed);
@@ -126,6 +133,7 @@ class Story {
 
   #add(isReplica: boolean): SimulatedNode {
     const program = this.ledger.addProgram(isReplica);
+    program.roots = this.#roots;
     program.isAdvertised = !this.#isStar;
     return program;
   }
@@ -146,7 +154,7 @@ class Story {
 
 export const shortLives: Plan = {
   name: 'short-lives',
-  about: 'short jobs, rollouts and crashes send events through stalls, cuts, loss and restarted relays',
+  about: 'short jobs, rollouts and crashes send events through stalls, cuts, loss, restarted relays and new roots',
   nodes: 7,
   seconds: 100,
   nightly: { nodes: 7, seeds: 300 },
