@@ -21,6 +21,8 @@ interface Repair {
   readonly sender: EventSender;
   readonly sinceMs: number;
   requestAtMs: number;
+  /** Whether the sender was the only peer at the last request. */
+  awaitedOtherPeer: boolean;
 }
 
 export class EventRepair {
@@ -42,7 +44,7 @@ export class EventRepair {
     if (this.#repairs.has(run)) return;
     const { nowMs, timers } = this.#context;
     const requestAtMs = nowMs + limits.eventReorderMs;
-    this.#repairs.set(run, { sender, sinceMs: nowMs, requestAtMs });
+    this.#repairs.set(run, { sender, sinceMs: nowMs, requestAtMs, awaitedOtherPeer: false });
     timers.setNoLaterThan('event-repair', requestAtMs);
   }
 
@@ -117,6 +119,8 @@ export class EventRepair {
     if (peers.connected().length === 0 && nowMs < sinceMs + limits.eventLogMs) return;
     // A restarted sender has lost its log, so only another member can have the end of its previous run.
     const awaitsOtherPeer = presentCount > 2 && peers.connected().every(({ id }) => id === sender.id);
+    if (repair.awaitedOtherPeer && !awaitsOtherPeer) run.requests = 0;
+    repair.awaitedOtherPeer = awaitsOtherPeer;
     const maxRequests = run.hasHole || awaitsOtherPeer ? limits.maxEventRequests : limits.maxFarewellRequests;
     const waiting = run.firstWaiting;
     if (origin === null || run.requests >= maxRequests) run.giveUp();
