@@ -173,7 +173,7 @@ describe.skipIf(machinesSkipReason !== '')(`a service with three replicas${machi
   });
 
   it('leaves no request behind for good if a pod is killed while it waits for its certificate', async () => {
-    const overrides = `--overrides=${JSON.stringify({ spec: { serviceAccountName: 'orders' } })}`;
+    const overrides = `--overrides=${JSON.stringify({ apiVersion: 'v1', spec: { serviceAccountName: 'orders' } })}`;
     const command = ['node', '--input-type=module', '--eval', killedProgram];
     await inShop('run', 'killed', `--image=${image}`, '--restart=Never', overrides, '--command', '--', ...command);
     await inShop('wait', 'pod/killed', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=120s');
