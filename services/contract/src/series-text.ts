@@ -59,6 +59,7 @@ const reasonTexts: ReadonlyMap<string, string> = new Map([
   ['pending', 'waiting for an answer'],
   ['gone', 'not running'],
   ['old-release', 'keeps no series'],
+  ['outdated', 'needs release 0.11.0 for quantiles and shares'],
   ['busy', 'too many questions; try again in a moment'],
   ['other-unit', 'the metric has another unit there'],
   ['partial', 'a line may lack values that the rest includes'],

@@ -4,6 +4,7 @@ import {
   csvCell,
   type EventsResponse,
   type HistoryResponse,
+  ignoredParameterOf,
   isOwnMetric,
   knownTitle,
   printable,
@@ -14,7 +15,7 @@ import { defineCommand } from '../command.ts';
 import { ignoreUnknownMetric, queryFlags, UnknownMetricError } from '../gateway-client.ts';
 import { jsonFlag, printResult, timeOf } from '../terminal.ts';
 import { readSince } from '../time-flags.ts';
-import { commandExitCodes, UsageError } from '../usage.ts';
+import { CommandError, commandExitCodes, UsageError } from '../usage.ts';
 import { drawCharts } from '../history/chart.ts';
 import { formatSeriesList, printSeries } from '../history/series.ts';
 
@@ -33,6 +34,8 @@ export const history = defineCommand({
     'history node-7 --since 1y --csv',
     'history --events --since 7d',
     'history --metric starling.service.memory.usage --by service --since 24h',
+    'history --metric http_request_duration_seconds --quantile 0.99 --by service',
+    "history --metric http_requests_total --share 'status=5*' --by service",
     'history --list --search queue',
   ],
   arguments: { node: { help: 'the name of one node, or the beginning of its id' } },
@@ -48,6 +51,11 @@ export const history = defineCommand({
       help: 'ask the machines, and draw a line for each `machine`, each value of a label, all `labels`, `machine,labels`, or `none`',
     },
     filter: { value: 'labels', help: 'ask the machines for the series with these labels, such as service=shop/*' },
+    quantile: { value: 'number', help: 'ask the machines for this quantile of a histogram, such as 0.99' },
+    share: {
+      value: 'labels',
+      help: 'ask the machines for the part of the events with these labels, such as status=5*',
+    },
     until: { value: 'time', help: 'ask the machines for a period that ended this long ago, or at this time' },
     max: { help: 'ask the machines for the maximum of each step, instead of the mean' },
     combine: { value: 'how', help: 'ask the machines for the `sum` or the `mean` of the series in a line' },
@@ -61,11 +69,12 @@ export const history = defineCommand({
     trim: { help: 'with --csv, leave out the time before the first value, such as before the network existed' },
   },
   async run(flags): Promise<number> {
-    const { node, metric, events, json, csv, trim, by, filter, limit, points, search } = flags;
+    const { node, metric, events, json, csv, trim, by, filter, limit, points, search, quantile, share } = flags;
     const from = flags.since ? readSince(flags.since, events ? 7 : 366) : undefined;
     const to = flags.until ? readSince(flags.until, 366, Date.now(), '--until') : undefined;
     const isList = flags.list || search !== undefined;
-    const shapesChart = flags.max || [by, to, limit, points, flags.combine].some((value) => value !== undefined);
+    const shapesChart =
+      flags.max || [by, to, limit, points, flags.combine, quantile, share].some((value) => value !== undefined);
     checkFlags({ ...flags, isList, shapesChart });
     const api = await ApiClient.open(flags);
     const request = {
@@ -77,9 +86,16 @@ export const history = defineCommand({
       to,
       points,
       limit,
+      quantile,
+      share,
       combine: readCombination(flags.combine),
     };
-    const askMachines = () => api.ask('getSeries', { ...request, statistic: flags.max ? 'max' : 'mean' });
+    const askMachines = async (): Promise<SeriesResponse> => {
+      const answer = await api.ask('getSeries', { ...request, statistic: flags.max ? 'max' : 'mean' });
+      const ignored = ignoredParameterOf(request, answer);
+      if (ignored !== undefined) throw new CommandError(ignored);
+      return answer;
+    };
     if (events) {
       const answer = await api.ask('listEvents', { node: node || undefined, from });
       printResult(json, answer, csv ? eventsCsv(answer) : listEvents(answer));

@@ -34,21 +34,22 @@ export function formatSeries(answer: SeriesResponse, terminalColumns?: number): 
   const remarks = paragraphOf(describeFlaws(answer));
   const lines = titledLines(answer);
   if (lines.length === 0)
-    return `${describeEmptyChart(metric)} \`starling history --list\` shows the metrics.\n${remarks}`;
+    return `${describeEmptyChart(answer)} \`starling history --list\` shows the metrics.\n${remarks}`;
   const rows = lines.map(({ name, values }) => ({ title: name, metric, means: values, maxima: values }));
   const subject = statistic === 'max' ? `${metric.title}, maxima,` : metric.title;
   return drawCharts({ ...answer, subject, rows, hasOneScale: true }, terminalColumns) + remarks;
 }
 
-function describeEmptyChart({ name }: SeriesResponse['metric']): string {
+function describeEmptyChart({ metric: { name, title }, quantile, share }: SeriesResponse): string {
+  if ((quantile ?? share) !== undefined) return `${printable(title)}: there are no events in this period.`;
   return isTimestamp(Date.now() / 1_000, 's', name)
     ? `${printable(name)} is a time. Chart its age as ${printable(name + ageSuffix)}. A rule with "measure: age" can watch it.`
     : `No series of ${printable(name)} has a value in this period.`;
 }
 
 export function formatSeriesList({ metrics, hasMore, machines }: SeriesListResponse): string {
-  const rows = metrics.flatMap(({ name, title, labels }) => [
-    title === name ? name : `${name}  ${title}`,
+  const rows = metrics.flatMap(({ name, title, labels, isHistogram }) => [
+    [name, ...(title === name ? [] : [title]), ...(isHistogram ? ['(histogram: add --quantile 0.99)'] : [])].join('  '),
     ...labels.map((label) => {
       const shown = label.values.slice(0, maxShownValues);
       const isCut = label.hasMore || shown.length < label.values.length;

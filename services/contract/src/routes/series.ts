@@ -12,7 +12,7 @@ const unanswered = object({
   reason: {
     type: 'string',
     description:
-      '`silent`: no answer came in time. `pending`: the request has the header `Starling-Early-Answer: true`, and a repetition without that header waits for the machine. `gone`: the node has failed or left. `old-release`: the member answers no such question, as with telemetry only. `busy`: a quota of questions is used up. `no-store`: the node has no files for series. `other-unit`: the node measures the metric in another unit than most nodes. `partial`: values that belong to a line may be in the rest. Later versions may add values',
+      '`silent`: no answer came in time. `pending`: the request has the header `Starling-Early-Answer: true`, and a repetition without that header waits for the machine. `gone`: the node has failed or left. `old-release`: the member answers no such question, as with telemetry only. `outdated`: the release of the node knows no `quantile` or `share`. `busy`: a quota of questions is used up. `no-store`: the node has no files for series. `other-unit`: the node measures the metric in another unit than most nodes. `partial`: values that belong to a line may be in the rest. Later versions may add values',
   },
   isFilledIn: { type: 'boolean', description: 'True if the replicated history has supplied values of this machine' },
 });

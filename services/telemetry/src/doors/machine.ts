@@ -33,6 +33,7 @@ export type { PrometheusSeries } from '../measuring/prometheus-text.ts';
 export type { OriginalSeries, RankedReading } from '../measuring/reading.ts';
 export { replicaCollectors } from '../measuring/replica-collectors.ts';
 export { Sampler } from '../measuring/sampler.ts';
+export { type SingleBuckets, singleBucketsOf } from '../measuring/single-buckets.ts';
 export { openTelemetry, readCollectorNames, type Telemetry } from '../measuring/telemetry.ts';
 export { UntypedCounters } from '../measuring/untyped-counters.ts';
 export { defineMetric, userMetricCollector, type UserMetricSources } from '../measuring/user-metrics.ts';

@@ -1,5 +1,6 @@
 /** Lets charts and rules count the first events of a counter that appears in a text file, an exporter or a program. */
 import { BoundedMap, metricId } from '@starling/gossip';
+import { isBucket } from '../past/series.ts';
 import type { Measurement } from './reading.ts';
 import { WholeReadings } from './whole-readings.ts';
 
@@ -37,7 +38,9 @@ export class NewCounters {
   ): One[] {
     const firstReads = this.#firstReads;
     this.#firstReads = new Map();
-    const dated = measurements.map((one) => (one.rank === 'user' ? this.#date(one, firstReads, nowMs) : one));
+    const dated = measurements.map((one) =>
+      one.rank === 'user' || isBucket(one.metric) ? this.#date(one, firstReads, nowMs) : one,
+    );
     this.#wholeReadings.endRound(sources);
     return dated;
   }

@@ -1,5 +1,5 @@
 /** Metrics that users add: from text files, and from exporters on this machine. */
-import { formatCount, maxTimeMs } from '@starling/contract';
+import { bucketLabel, formatCount, maxTimeMs } from '@starling/contract';
 import { join } from 'node:path';
 import type { Files } from '../machine/files.ts';
 import { setImmediate } from 'node:timers/promises';
@@ -9,13 +9,15 @@ import {
   fitsSample,
   type MetricDefinition,
   metricId,
+  metricsOfSeries,
   unitOfName,
   reservedName,
 } from '@starling/gossip';
 import { NewCounters } from './new-counters.ts';
 import type { PrometheusSeries } from './prometheus-text.ts';
-import { gauge, type Measurement, type OriginalSeries, type Rank, rounding } from './reading.ts';
+import { counter, gauge, type Measurement, type OriginalSeries, type Rank, rounding } from './reading.ts';
 import { ScrapeSelection } from './scrape-selection.ts';
+import { singleBucketsOf } from './single-buckets.ts';
 import { sourceId } from './source-states.ts';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.ts';
 import { UntypedCounters } from './untyped-counters.ts';
@@ -149,11 +151,11 @@ function isQuantile({ original }: Measurement): boolean {
 function derivedCountersOf(measurements: readonly Measurement[], untyped: UntypedCounters): Measurement[] {
   return measurements.flatMap((measurement): Measurement | [] => {
     const { metric, value, isUntyped, sources, formerAttributes } = measurement;
-    const counter =
+    const derived =
       isUntyped === true && typeof value === 'number' && Number.isFinite(value)
         ? untyped.counterOf(metric, value)
         : null;
-    return counter === null ? [] : { metric: counter, value, sources, formerAttributes, rank: 'derived' };
+    return derived === null ? [] : { metric: derived, value, sources, formerAttributes, rank: 'derived' };
   });
 }
 
@@ -308,7 +310,21 @@ function readSeries(
     owners.set(id, name);
     counts.read += 1;
   }
+  for (const bucket of derivedBucketsOf([...series.values()], sources)) series.set(metricId(bucket.metric), bucket);
   return { series, error: firstError };
+}
+
+/** Returns the single buckets of a source's histograms, from which the charts and the rules compute quantiles. */
+function derivedBucketsOf(measurements: readonly Measurement[], sources: readonly string[]): Measurement[] {
+  const lines = measurements.flatMap(({ original, value }) =>
+    original?.family.type === 'histogram' && value !== null ? original : [],
+  );
+  return singleBucketsOf(metricsOfSeries(lines, unitOfName)).flatMap(({ name, labels, totals }) =>
+    Array.from(totals, ([bucket, value]): Measurement => {
+      const metric = counter(name, '1', rounding.whole, { ...labels, [bucketLabel]: bucket });
+      return { metric, value, sources, rank: 'derived' };
+    }),
+  );
 }
 
 function reportOf({ kind, name, outcome }: Source, reason: string | undefined, seriesCount: number): SourceReport {
@@ -373,7 +389,7 @@ function labelByExporter(
   return { one: series, formerAttributes: withExporter };
 }
 
-/** A part of a histogram's buckets would mislead, and all of them would fill the sample and the store. */
+/** A part of a histogram's buckets would mislead, and all of them would fill the sample. The store gets single buckets. */
 function isLocalDetail({ detail }: PrometheusSeries): boolean {
   return detail === 'bucket' || detail === 'creation';
 }
@@ -411,6 +427,9 @@ function familiesWithoutDate({ series, timestampUnitMs }: MetricsText): string[]
   return series.filter((one) => lacksDate(withTimestampMs(one, timestampUnitMs))).map(({ family }) => family.name);
 }
 
-export function defineMetric({ name, labels, type }: PrometheusSeries, exponent: number): MetricDefinition {
+export function defineMetric(
+  { name, labels, type }: Pick<PrometheusSeries, 'name' | 'labels' | 'type'>,
+  exponent: number,
+): MetricDefinition {
   return { name, attributes: labels, unit: unitOfName(name), type, exponent };
 }

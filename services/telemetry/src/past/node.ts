@@ -5,12 +5,13 @@
  * keeps a year of up to 2,000 of its own series in files of a fixed size (store/), and the question travels instead of the
  * data. The node whose API is read asks the machines over the gossip (asker.ts). Each machine answers with its largest lines
  * and the rest (own-answers.ts). The asker adds the answers up, names the machines that are missing, and fills them in from
- * the replicated history (handlers.ts). It marks each step that lacks a machine or a series (incomplete.ts). Nothing is sent while nobody asks.
+ * the replicated history (values-chart.ts). It marks each step that lacks a machine or a series (incomplete.ts).
+ * For a quantile or a share, the machines answer with numbers of events (events-chart.ts). Nothing is sent while nobody asks.
  * The signed month and year are an excerpt of the store (signed/long/).
  *
  *     starling history --metric starling.service.memory.usage --by service --since 24h
  */
-import { formatCount } from '@starling/contract';
+import { bucketSuffix, formatCount } from '@starling/contract';
 import type { NodeId, Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../records/blind-spots.ts';
@@ -147,7 +148,15 @@ async function reportDamage({ log }: FeatureContext, store: SeriesStore): Promis
   for (const name of store.damagedFiles) log.warn({ reason: `${name} is damaged` }, text);
 }
 
-function noteObstacles(context: FeatureContext, { obstacles: { refusal, error }, capacity }: SeriesStore): void {
+/** The reason of a blind spot has 72 bytes, so the name of the histogram comes last. */
+const histogramRefusals = {
+  limit: 'STARLING_SERIES_LIMIT refuses',
+  'no-room': 'the disk has no room for',
+  'long-labels': 'the labels are too long in',
+} as const;
+
+function noteObstacles(context: FeatureContext, { obstacles, capacity }: SeriesStore): void {
+  const { refusal, error, histograms } = obstacles;
   const what = 'the past of some series';
   if (error !== null) noteBlindSpot(context, what, `a file cannot be read or written: ${error}`);
   else if (refusal === 'no-room')
@@ -155,4 +164,13 @@ function noteObstacles(context: FeatureContext, { obstacles: { refusal, error },
   else if (refusal === 'limit')
     noteBlindSpot(context, what, `the limit is ${formatCount(capacity)} series`, 'series-limit');
   else noteBlindSpot(context, what, refusal && 'a name and its labels have more than 400 bytes', 'series-limit');
+  const [first] = histograms;
+  const names = [...new Set(histograms.map(({ name }) => name.slice(0, -bucketSuffix.length)))].join(', ');
+  const reason = first === undefined ? null : `${histogramRefusals[first.refusal]} ${names}`;
+  noteBlindSpot(
+    context,
+    'the quantiles of some histograms',
+    reason,
+    first?.refusal === 'no-room' ? 'series-room' : 'series-limit',
+  );
 }

@@ -1,4 +1,5 @@
 /** Runs the store of one machine in virtual time, with its files in memory. */
+import { bucketLabel } from '@starling/contract';
 import { MemoryBlocks } from '../feature/block-storage.fixture.ts';
 import type { BlockStorage } from '../feature/block-storage.ts';
 import type { SeriesReading } from './series.ts';
@@ -15,6 +16,20 @@ export function usage(service: string, value: number, source: string = 'services
     value,
     source,
   };
+}
+
+/** Returns the buckets of the histogram `wait_seconds`, with their totals by their names. */
+export function waits(totals: Record<string, number>, labels: Record<string, string> = {}): SeriesReading[] {
+  return Object.entries(totals).map(([bucket, value]) => ({
+    metric: {
+      name: 'wait_seconds_bucket',
+      attributes: { ...labels, [bucketLabel]: bucket },
+      unit: '1',
+      type: 'counter',
+    },
+    value,
+    source: `buckets of ${labels['service']}`,
+  }));
 }
 
 export class VirtualStore {

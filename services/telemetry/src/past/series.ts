@@ -1,10 +1,16 @@
 /** What a feature hands to the recorder through its hook `series`. The node keeps a year of each series (store/). */
+import { bucketLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 
 export type SeriesMetric = Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'>;
 
 /** Marks the stored series of programs on the library, and has their service. Readers see `service` (query/programs.ts). */
 export const programLabel = 'starling.program';
+
+/** Returns true for the series of one bucket. The store keeps all buckets of a histogram and a source, or none of them. */
+export function isBucket({ attributes }: Pick<SeriesMetric, 'attributes'>): boolean {
+  return Object.hasOwn(attributes, bucketLabel);
+}
 
 export interface SeriesReading {
   /**

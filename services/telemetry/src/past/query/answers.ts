@@ -5,16 +5,20 @@ import {
   type NodeStatus,
   type SeriesLine,
   type SeriesMachines,
+  type SeriesResponse,
 } from '@starling/contract';
 import { limits, type NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../../feature/feature.ts';
 import type { Needs } from '../../feature/needs.ts';
-import type { Asker, Replies } from './asker.ts';
+import type { Asker, AskOptions, Replies } from './asker.ts';
 import type { Audience } from './audience.ts';
 import { type Lack, lackOfSteps } from './incomplete.ts';
 import type { Refusal, ValuesAnswer, ValuesQuestion } from './payloads.ts';
+import { mayBeOfProgram } from './programs.ts';
+import { endOfRange, type TimeRange } from './query-time.ts';
 import type { RemovedMachine } from './removed-machines.ts';
 import type { HistorySources } from './replicated-series.ts';
+import type { ValuesQuery } from './request.ts';
 import { programLabel } from '../series.ts';
 import { decodeValue, encodeValue } from '../store/value-code.ts';
 
@@ -25,8 +29,17 @@ export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
   readonly removedMachines?: () => readonly RemovedMachine[];
 }
 
-/** Both rounds, with their waits for a turn, stay well below the seven seconds for which a gateway waits. */
-export const timeoutsMs = { first: 2_800, second: 1_400, both: 4_600 } as const;
+export interface ChartRequest {
+  readonly query: ValuesQuery;
+  readonly audience: Audience;
+  readonly firstRound: AskOptions;
+  /** Makes the same chart of `NAME_count`. Call it if the metric turns out to be a histogram. */
+  readonly countOfHistogram?: () => Promise<SeriesResponse>;
+}
+
+/** All rounds, with their waits for a turn, stay below the seven seconds for which a gateway waits. */
+export const timeoutsMs = { first: 2_800, second: 1_400, afterFirst: 1_800 } as const;
+
 /** Tells the line of a program from the line of a machine, whose key is an id. */
 const programKeyPrefix = 'program ';
 
@@ -38,7 +51,7 @@ export interface Collected<Answer> {
 export function collect<Answer extends object>(
   { asked, unable }: Pick<Audience, 'asked' | 'unable'>,
   payloads: Replies,
-  decode: (payload: Uint8Array) => Answer | Refusal | null,
+  decode: (payload: Uint8Array) => Answer | Refusal | 'outdated' | null,
 ): Collected<Answer> {
   const collected: Collected<Answer> = { answers: new Map(), missing: [...unable] };
   for (const id of asked) {
@@ -67,6 +80,12 @@ export function machinesOf(
   return { answered: answers.size, unanswered, notAsked: notAsked + missing.length - unanswered.length };
 }
 
+/** For a chart by machine, each machine answers with a nameless line for itself, and with a line for each program. */
+export function groupedByMember(query: ValuesQuery, programs: readonly NodeStatus[]): ValuesQuery {
+  const separatesPrograms = (query.by ?? 'machine') === 'machine' && programs.length > 0 && mayBeOfProgram(query);
+  return separatesPrograms ? { ...query, by: `label:${programLabel}` } : query;
+}
+
 /** Lines with the same key add up. */
 export function lineKeyOf(by: string, id: NodeId, name: string, { nameOf }: Audience): string {
   if (by === 'machine') return name === '' ? id : programKeyPrefix + name;
@@ -89,7 +108,7 @@ export function memberOfLine(
 /** A machine that is filled in also counts as lacking, because the replicated history has only a few of its series. */
 export function lacksOf(
   audience: Audience,
-  { answers, missing }: Collected<ValuesAnswer>,
+  { answers, missing }: Collected<Pick<ValuesAnswer, 'lacking'>>,
   removed: readonly RemovedMachine[],
   range: ValuesQuestion['range'],
 ): Lack[] {
@@ -106,6 +125,14 @@ export function lacksOf(
     ...[...replaced, ...removed].map(({ name, untilMs }) => ({ ...always, name, reason: 'removed', toMs: untilMs })),
     ...[...answers].flatMap(([id, { lacking = [] }]) => lacking.map((steps) => lackOfSteps(nameOf(id), steps, range))),
   ];
+}
+
+export function periodOf(range: TimeRange): Pick<SeriesResponse, 'from' | 'to' | 'stepSeconds'> {
+  return {
+    from: new Date(range.fromMs).toISOString(),
+    to: new Date(endOfRange(range)).toISOString(),
+    stepSeconds: range.stepMs / 1_000,
+  };
 }
 
 export function toJson(values: Float64Array): (number | null)[] {

@@ -4,9 +4,11 @@ import { expect, it } from 'vitest';
 import type { SeriesReading } from '../series.ts';
 import { seriesHandlers } from './handlers.ts';
 import { OwnAnswers } from './own-answers.ts';
-import { encodeQuestion } from './payloads.ts';
-import { rangeOf } from './request.ts';
-import { minuteMs, startMs, usage, VirtualStore } from '../series.fixture.ts';
+import { encodeQuestion, encodeRefusal } from './payloads.ts';
+import { answerAboutEvents } from './own-events.ts';
+import { decodeEventsAnswer } from './event-payloads.ts';
+import { rangeOf, readEventsQuery } from './request.ts';
+import { minuteMs, startMs, usage, VirtualStore, waits } from '../series.fixture.ts';
 
 const nowMs = startMs + 61 * minuteMs;
 const hour = {
@@ -22,7 +24,8 @@ const scheduler = {
   },
 };
 
-/** Each machine measures for an hour. `gone` has failed, `earlier` runs an earlier release, and `mute` never answers. */
+/** Each machine measures for an hour. `gone` has failed, `earlier` runs an earlier release, and `mute` never answers.
+ * `released` runs release 0.10.0. */
 async function network(machines: Record<string, (minute: number) => readonly SeriesReading[]>, hidesNames = false) {
   const clock = { now: () => ({ wallMs: nowMs, monotonicMs: 0 }) };
   const nodes = Object.keys(machines).map(
@@ -55,6 +58,8 @@ async function network(machines: Record<string, (minute: number) => readonly Ser
         for (const [id, answerer] of answerers)
           if (asked.includes(id)) payloads.set(id, await answerer.answer('a', encodeQuestion(question)));
         if (question.type === 'values' && question.chosen.length > 0) payloads.delete('late');
+        if (question.type === 'events' && payloads.has('released'))
+          payloads.set('released', encodeRefusal('old-release'));
         return payloads;
       },
     },
@@ -244,4 +249,149 @@ it.each(['7d', '30d', '1y'])('a period of %s ends within its last step, and take
   const answer = await chart({ from, to: new Date(startMs + 39.5 * minuteMs).toISOString(), points: '400' });
   expect(answer.to).toBe('2027-01-01T00:40:00.000Z');
   expect(answer.lines[0]?.values.at(-1)).toBeCloseTo(from === '7d' ? 100 : 32.5, -0.5);
+});
+
+const counted = (name: string, value: number, attributes: Record<string, string>): SeriesReading => ({
+  metric: { name, attributes, unit: '1', type: 'counter' },
+  value,
+  source: 'app',
+});
+const p90 = { metric: 'wait_seconds', quantile: '0.9', by: 'none' };
+
+it('a quantile merges machines with different buckets, and weighs a late bucket by its events', async () => {
+  const { chart } = await network({
+    a: (minute) => waits({ '0:1': 100 * minute, ...(minute >= 50 && { '4:8': 30 * (minute - 50) }) }),
+    b: (minute) => waits({ '0:2': 25 * minute, '2:4': 20 * minute }),
+  });
+  // Of 8,855 events, 7,375 lie below 2 s, and 1,180 between 2 s and 4 s.
+  expect(await chart(p90)).toMatchObject({
+    metric: { title: 'p90 of wait_seconds', unit: 's' },
+    quantile: 0.9,
+    lines: [{ values: [expect.closeTo(3, 1)] }],
+  });
+  expect((await chart({ ...p90, by: 'machine' })).lines).toMatchObject([
+    { name: 'a', values: [expect.closeTo(0.945, 2)] },
+    { name: 'b', values: [3.55] },
+  ]);
+});
+
+it('a step without events has no quantile and no share, also in CSV', async () => {
+  const totalAt = (minute: number): number => Math.min(minute, 20);
+  const { chart } = await network({
+    a: (minute) => [...waits({ '0:1': totalAt(minute) }), counted('requests', totalAt(minute), { status: '200' })],
+  });
+  expect(seriesCsv(await chart({ ...p90, points: '2' }))).toBe(
+    'time,"p90 of wait_seconds"\n2027-01-01T00:00:00.000Z,0.9\n2027-01-01T00:30:00.000Z,\n',
+  );
+  const share = await chart({ metric: 'requests', share: 'status=5*', points: '2' });
+  expect(share.lines).toMatchObject([{ values: [0, null] }]);
+});
+
+it('the busiest line has the events of all machines, and the rest has its own quantile', async () => {
+  const { chart } = await network({
+    a: (minute) => waits({ '0:1': 80 * minute }, { route: '/' }),
+    b: (minute) => [
+      ...waits({ '1:2': 20 * minute }, { route: '/' }),
+      ...waits({ '2:3': 50 * minute }, { route: '/pay' }),
+    ],
+  });
+  expect(await chart({ ...p90, by: 'labels', limit: '1' })).toMatchObject({
+    lines: [{ name: 'route=/', values: [1.5] }],
+    rest: { values: [2.9] },
+  });
+});
+
+it('a histogram with too many buckets for one answer gets longer steps, which the other machines follow', async () => {
+  const names = Array.from({ length: 600 }, (_, index) => `${index}:${index + 1}`);
+  const { chart } = await network({
+    a: (minute) => waits(Object.fromEntries(names.map((name) => [name, minute]))),
+    b: (minute) => waits({ '0:1': 400 * minute }),
+  });
+  const { stepSeconds, lines, to } = await chart({ ...p90, points: '60' });
+  expect([stepSeconds, to]).toEqual([120, hour.to]);
+  expect(lines[0]?.values).toEqual(Array.from({ length: 30 }, () => 500));
+});
+
+const histogram = (service: string) => (minute: number) => [
+  ...waits({ '0:1': 600 * minute }, { service }),
+  counted('wait_seconds_sum', 300 * minute, { service, status: '200' }),
+  counted('wait_seconds_count', 540 * minute, { service, status: '200' }),
+  counted('wait_seconds_count', 60 * minute, { service, status: '503' }),
+];
+
+it('a histogram is listed as one metric, whose name also gives the rate and a share of its events', async () => {
+  const { chart, list } = await network({ a: histogram('shop'), b: histogram('blog') });
+  expect((await list({})).metrics).toMatchObject([
+    {
+      name: 'wait_seconds',
+      unit: 's',
+      isHistogram: true,
+      machines: 2,
+      labels: [{ name: 'service' }, { name: 'status' }],
+    },
+  ]);
+  expect((await chart({ metric: 'wait_seconds{service="shop"}' })).lines).toMatchObject([{ name: 'a', values: [10] }]);
+  expect(
+    await chart({ metric: 'wait_seconds', share: 'status=5*', filter: 'status=2*,status=5*', by: 'none' }),
+  ).toMatchObject({
+    share: 'status=5*',
+    metric: { name: 'wait_seconds_count:ratio', unit: '1' },
+    lines: [{ values: [0.1] }],
+  });
+});
+
+it('a node of release 0.10.0 adds to the rate of a histogram, and marks a quantile as incomplete', async () => {
+  const { chart } = await network({ a: histogram('shop'), released: (minute) => histogram('shop')(minute).slice(1) });
+  expect((await chart({ metric: 'wait_seconds', by: 'none' })).lines).toMatchObject([{ values: [20] }]);
+  const answer = await chart(p90);
+  expect(answer.incomplete).toContainEqual(expect.objectContaining({ name: 'released', reason: 'outdated' }));
+  expect(describeFlaws(answer)[0]).toBe('Missing: released (needs release 0.11.0 for quantiles and shares).');
+});
+
+it('a refused histogram has no quantile, and its chart says why', async () => {
+  const names = Array.from({ length: 2_001 }, (_, index) => `${index}:${index + 1}`);
+  const { chart } = await network({
+    a: (minute) => (minute > 57 ? waits(Object.fromEntries(names.map((name) => [name, minute]))) : []),
+  });
+  expect(await chart(p90)).toMatchObject({ lines: [], incomplete: [{ name: 'a', reason: 'limit' }] });
+});
+
+it('a histogram that has lost a bucket to a newer histogram has no quantile for the time of that bucket', async () => {
+  const machine = await new VirtualStore().start(200);
+  const filling = Array.from({ length: 198 }, (_, index) => usage(`${index}`, 1));
+  const total = (): number => machine.monotonicMs;
+  await machine.run(10, () => [...filling, ...waits({ '0:1': total(), '8:9': total() })], minuteMs);
+  await machine.run(70, () => [...filling, ...waits({ '0:1': total() })], minuteMs);
+  await machine.run(2, () => [
+    ...filling,
+    ...waits({ '0:1': total() }),
+    ...waits({ '1:2': total() }, { service: 'new' }),
+  ]);
+  const { question } = readEventsQuery({ ...p90, ...hour, points: '3' }, 1, nowMs);
+  const { store } = machine;
+  const series = [...store.series].filter(({ entry }) => entry.name === 'wait_seconds_bucket');
+  const payload = await answerAboutEvents(question, {
+    store,
+    series,
+    labelsOf: (one) => one.attributes,
+    unit: '',
+    nowMs,
+  });
+  const parts = new Map([['0:1', Float64Array.of(0, 1.2e6, 1.2e6)]]);
+  expect(decodeEventsAnswer(payload, question)).toMatchObject({ lines: [{ parts }] });
+});
+
+it('a wrong request for a quantile or a share names its mistake', async () => {
+  const { chart } = await network({ a: () => [usage('db', 1)] });
+  const mistakes = [
+    [{ quantile: '99' }, 'quantile=99: expected a number between 0 and 1'],
+    [{ quantile: '0.0' }, 'expected a number between 0 and 1'],
+    [{ quantile: '0.9' }, 'memory is no histogram'],
+    [{ share: 'service=db' }, 'memory is no counter'],
+    [{ share: '' }, 'share: expected labels'],
+    [{ share: '5xx' }, 'share: expected label=value'],
+    [{ share: 'a=b', quantile: '0.9' }, 'either a quantile or a share'],
+    [{ quantile: '0.9', statistic: 'max' }, 'has no maximum'],
+  ] as const;
+  for (const [query, text] of mistakes) await expect(chart({ metric: 'memory', ...query })).rejects.toThrow(text);
 });

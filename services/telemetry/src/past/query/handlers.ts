@@ -1,8 +1,9 @@
 /** Serves the routes of the series: chooses the machines to ask, and the kind of chart. */
-import type { RouteHandlers } from '@starling/contract';
+import { type RouteHandlers, splitMetricId } from '@starling/contract';
 import { protocolCapabilities } from '@starling/gossip';
 import { collect, type HandlerOptions, machinesOf, timeoutsMs } from './answers.ts';
 import { type Audience, audienceOf } from './audience.ts';
+import { eventsChartOf } from './events-chart.ts';
 import { mergeListings } from './listing.ts';
 import { decodeListAnswer } from './payloads.ts';
 import { withProgramFilter } from './programs.ts';
@@ -33,7 +34,27 @@ export function seriesHandlers(options: HandlerOptions): Pick<RouteHandlers, 'li
     getSeries: async ({ query: given, reader, wantsEarlyAnswer }) => {
       const deadlineMs = wantsEarlyAnswer === true ? earlyDeadlinesMs.chart : undefined;
       const query = withProgramFilter(given, network.statuses());
-      return valuesChartOf(options, audienceFor(query.node), query, { reader, deadlineMs });
+      const chartOf = query.quantile === undefined && query.share === undefined ? valuesChartOf : eventsChartOf;
+      const audience = audienceFor(query.node);
+      const firstRound = { reader, deadlineMs, timeoutMs: timeoutsMs.first };
+      return chartOf(options, {
+        query,
+        audience,
+        firstRound,
+        // The events of a histogram come from `NAME_count`, which the nodes of release 0.10.0 store too.
+        countOfHistogram: () =>
+          chartOf(options, {
+            query: { ...query, metric: countOf(query.metric) },
+            audience,
+            firstRound: { ...firstRound, timeoutMs: timeoutsMs.second },
+          }),
+      });
     },
   };
+}
+
+/** Returns the id of a histogram's count. The id keeps its labels in braces. */
+function countOf(histogramId: string = ''): string {
+  const { name, filter } = splitMetricId(histogramId.trim());
+  return `${name}_count{${filter}}`;
 }

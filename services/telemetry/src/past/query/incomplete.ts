@@ -13,7 +13,7 @@ export interface Lack {
   readonly toMs: number;
 }
 
-const maxSpans = 256;
+export const maxSpans = 256;
 
 /**
  * Returns what the answer of this machine lacks.

@@ -1,6 +1,6 @@
 /** Lists metrics with their labels, for the search: on one machine, and for the answers of many machines. */
-import { groupBy, type ListedSeriesMetric } from '@starling/contract';
-import { limits } from '@starling/gossip';
+import { bucketLabel, bucketSuffix, groupBy, type ListedSeriesMetric, replicaNumberLabel } from '@starling/contract';
+import { limits, unitOfName } from '@starling/gossip';
 import { describeMetric, titleOfMetric } from './metric-traits.ts';
 import {
   encodeListAnswer,
@@ -68,19 +68,33 @@ export function encodeListing(all: readonly NamedSeries[], { search, maxBytes }:
   }
 }
 
+/** Returns the name of the histogram whose buckets are listed, or undefined for any other metric. */
+function histogramOf({ name, labels }: ListedMetric): string | undefined {
+  const hasBuckets = name.endsWith(bucketSuffix) && labels.some((label) => label.name === bucketLabel);
+  return hasBuckets ? name.slice(0, -bucketSuffix.length) : undefined;
+}
+
+/** The buckets, the count and the sum of a histogram may lie on different machines, so only the asker can join them. */
 export function mergeListings(answers: readonly ListAnswer[]): { metrics: ListedSeriesMetric[]; hasMore: boolean } {
-  const groups = groupBy(
-    answers.flatMap(({ metrics }) => metrics),
-    ({ name }) => name,
-  );
-  const metrics = [...groups].map(([name, parts]) => ({
-    ...describeMetric(name, parts[0].unit),
-    labels: mergeLabels(parts.flatMap(({ labels }) => labels)).map((label) =>
-      withFewValues(label, questionLimits.labelValues),
-    ),
-    machines: parts.length,
-    series: parts.reduce((sum, { series }) => sum + series, 0),
-  }));
+  const all = answers.flatMap(({ metrics }, machine) => metrics.map((metric) => ({ ...metric, machine })));
+  const histograms = new Set(all.flatMap((metric) => histogramOf(metric) ?? []));
+  const groups = groupBy(all, ({ name }) => {
+    const family = name.replace(/_(?:bucket|count|sum)$/, '');
+    return histograms.has(family) ? family : name;
+  });
+  const metrics = [...groups].map(([name, parts]) => {
+    const isHistogram = histograms.has(name);
+    const hidden = isHistogram ? [bucketLabel, replicaNumberLabel] : [];
+    const labels = parts.flatMap((part) => part.labels).filter((label) => !hidden.includes(label.name));
+    return {
+      ...(isHistogram
+        ? { ...describeMetric(name, unitOfName(name), 'mean'), isHistogram }
+        : describeMetric(name, parts[0].unit)),
+      labels: mergeLabels(labels).map((label) => withFewValues(label, questionLimits.labelValues)),
+      machines: new Set(parts.map(({ machine }) => machine)).size,
+      series: parts.reduce((sum, { series }) => sum + series, 0),
+    };
+  });
   return {
     metrics: metrics.sort(byName).slice(0, questionLimits.listedMetrics),
     hasMore: metrics.length > questionLimits.listedMetrics || answers.some(({ hasMore }) => hasMore),

@@ -1,4 +1,5 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
+import { bucketSuffix } from '@starling/contract';
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
 import type { KnownNetwork } from '../../feature/feature.ts';
@@ -7,11 +8,15 @@ import { lackingStepsOf } from './incomplete.ts';
 import { type Labels, matchesFilter } from './label-filter.ts';
 import { commonestUnit, hashOfName, largestFirst, lineNameOf, LineTotals } from './lines.ts';
 import { encodeListing } from './listing.ts';
+import { answerAboutEvents } from './own-events.ts';
 import {
   decodeQuestion,
   encodeRefusal,
   encodeValuesAnswer,
+  type EventsQuestion,
+  histogramUnit,
   type Line,
+  storedNameOf,
   type ValuesAnswer,
   type ValuesQuestion,
 } from './payloads.ts';
@@ -23,6 +28,7 @@ import {
   readReplicated,
   type ReplicatedSeries,
 } from './replicated-series.ts';
+import { isBucket } from '../series.ts';
 import { tiers } from '../store/layout.ts';
 import { levelOf, type StepRange } from '../store/series-file.ts';
 import type { SeriesStore, StoredSeries } from '../store/series-store.ts';
@@ -88,9 +94,10 @@ export class OwnAnswers {
     if (question === null) return encodeRefusal('old-release');
     if (store.capacity === 0) return encodeRefusal('no-store');
     const labelsOf = selectableLabels(() => this.#options.network.statuses());
+    const name = question.type === 'list' ? null : storedNameOf(question);
     const matching = [...store.series].filter(
       ({ entry, latest }) =>
-        (question.type === 'list' || entry.name === question.metric) &&
+        (name === null || entry.name === name) &&
         (!hidesNames || latest !== null) &&
         matchesFilter(labelsOf(entry), question.filter),
     );
@@ -102,8 +109,11 @@ export class OwnAnswers {
         question,
       );
     const endLongLoop = work >= longLoopValues ? this.#options.beginLongLoop?.() : undefined;
-    const values = this.#valuesOf(question, matching, labelsOf).finally(endLongLoop);
-    return values.then(encodeValuesAnswer, (error: NodeJS.ErrnoException) => {
+    const answer =
+      question.type === 'events'
+        ? this.#eventsOf(question, matching, labelsOf)
+        : this.#valuesOf(question, matching, labelsOf).then(encodeValuesAnswer);
+    return answer.finally(endLongLoop).catch((error: NodeJS.ErrnoException) => {
       // Only an error of the file system has a system call. Any other error is a fault of this feature.
       if (error.syscall === undefined) throw error;
       return encodeRefusal('no-store');
@@ -116,6 +126,25 @@ export class OwnAnswers {
     return quota.tryTake(values, this.#nowMs);
   }
 
+  #eventsOf(question: EventsQuestion, matching: readonly StoredSeries[], labelsOf: LabelsOf): Promise<Uint8Array> {
+    const { store, clock } = this.#options;
+    const isShare = question.share.length > 0;
+    const named = [...store.series].filter(({ entry }) => entry.name === question.metric);
+    const unit = this.#histogramUnitOf(question) ?? presentUnitOf(named) ?? '';
+    const series = matching.filter(({ entry }) => (isShare ? entry.unit.endsWith('/s') : isBucket(entry)));
+    return answerAboutEvents(question, { store, series, labelsOf, unit, nowMs: networkTimeMs(clock) });
+  }
+
+  /** Returns `histogramUnit` if the store has the buckets of this metric, or has refused them. */
+  #histogramUnitOf({ metric }: Pick<ValuesQuestion, 'metric'>): string | undefined {
+    const { store } = this.#options;
+    const name = metric + bucketSuffix;
+    const isHistogram =
+      store.losses.cutOf(name) !== undefined ||
+      store.series.values().some(({ entry }) => entry.name === name && isBucket(entry));
+    return isHistogram ? histogramUnit : undefined;
+  }
+
   async #valuesOf(
     question: ValuesQuestion,
     matching: readonly StoredSeries[],
@@ -125,7 +154,7 @@ export class OwnAnswers {
     const series = matching.filter(({ entry }) => entry.unit === storedUnit);
     const isChosen = await this.#choose(question, series, labelsOf);
     const replicated = await readReplicated(this.#options, this.#options.self, question);
-    const unit = storedUnit ?? replicated[0]?.unit ?? '';
+    const unit = storedUnit ?? replicated[0]?.unit ?? this.#histogramUnitOf(question) ?? '';
     const nowMs = networkTimeMs(this.#options.clock);
     const chosen = new LineTotals(question, unit, nowMs);
     const rest = new LineTotals(question, unit, nowMs);
@@ -224,7 +253,7 @@ function presentUnitOf(series: readonly StoredSeries[]): string | undefined {
   return commonestUnit(series.flatMap((one) => (idleMinutesOf(one) <= leastMinutes + 1 ? one.entry.unit : [])));
 }
 
-function workOf({ range }: ValuesQuestion, series: number): number {
+function workOf({ range }: Pick<ValuesQuestion, 'range'>, series: number): number {
   const { stepMs, rows } = tiers[levelOf(range)];
   return Math.max(range.steps, Math.min(rows, (range.steps * range.stepMs) / stepMs)) * (series + valuesPerRow);
 }

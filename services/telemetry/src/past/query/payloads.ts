@@ -1,5 +1,5 @@
 /** The payloads of questions about series, and of their answers (PROTOCOL 7.12). A decoder ignores what follows its last field. */
-import { minuteMs } from '@starling/contract';
+import { bucketSuffix, minuteMs } from '@starling/contract';
 import { limits, Reader, Writer } from '@starling/gossip/format';
 import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.ts';
 import type { LabelCondition } from './label-filter.ts';
@@ -45,7 +45,24 @@ export interface ListQuestion {
   readonly maxBytes: number;
 }
 
-export type SeriesQuestion = ValuesQuestion | ListQuestion;
+/** Asks for numbers of events (event-payloads.ts). A node of release 0.10.0 refuses it, and so gives no wrong number. */
+export interface EventsQuestion extends Omit<ValuesQuestion, 'type'> {
+  readonly type: 'events';
+  /** Splits the events of a counter in two. If the list is empty, the events of a histogram are split by bucket. */
+  readonly share: readonly LabelCondition[];
+  /** The size that the answer should not exceed. */
+  readonly maxBytes: number;
+}
+
+export type SeriesQuestion = ValuesQuestion | ListQuestion | EventsQuestion;
+
+/** The unit in the answer of a machine that has no series with the name of the metric, but a histogram of that name. */
+export const histogramUnit = 'histogram';
+
+/** Returns the name of the stored series that answer a question. */
+export function storedNameOf(question: ValuesQuestion | EventsQuestion): string {
+  return question.type === 'events' && question.share.length === 0 ? question.metric + bucketSuffix : question.metric;
+}
 
 export interface Line {
   readonly name: string;
@@ -99,15 +116,16 @@ export interface ListAnswer {
 const refusals = ['busy', 'no-store', 'old-release'] as const;
 export type Refusal = (typeof refusals)[number];
 
-const questionTypes = { values: 1, list: 2 } as const;
+/** The type 3 belongs to the handover. */
+const questionTypes = { values: 1, list: 2, events: 4 } as const;
 const groupings = ['none', 'label', 'labels'] as const;
 const statistics = ['mean', 'max'] as const;
 const combinations = [null, 'sum', 'mean'] as const;
 const maxMinutes = 2 ** 32 - 1;
 
-const readText = (reader: Reader): string => reader.text(questionLimits.textBytes);
+export const readText = (reader: Reader): string => reader.text(questionLimits.textBytes);
 
-function readList<Item>(reader: Reader, maxItems: number, read: () => Item): Item[] {
+export function readList<Item>(reader: Reader, maxItems: number, read: () => Item): Item[] {
   return Array.from({ length: reader.varintUpTo(maxItems) }, read);
 }
 
@@ -115,10 +133,24 @@ function readChoice<Choice>(reader: Reader, choices: readonly Choice[]): Choice 
   return choices[reader.varintUpTo(choices.length - 1)] as Choice;
 }
 
+function writeConditions(writer: Writer, conditions: readonly LabelCondition[]): Writer {
+  writer.varint(conditions.length);
+  for (const { label, value, isPrefix } of conditions) writer.text(label).text(value).u8(Number(isPrefix));
+  return writer;
+}
+
+function readConditions(reader: Reader): LabelCondition[] {
+  return readList(reader, questionLimits.conditions, () => ({
+    label: readText(reader),
+    value: readText(reader),
+    isPrefix: reader.varintUpTo(1) === 1,
+  }));
+}
+
 export function encodeQuestion(question: SeriesQuestion): Uint8Array {
-  const writer = new Writer().u8(questionTypes[question.type]).varint(question.filter.length);
-  for (const { label, value, isPrefix } of question.filter) writer.text(label).text(value).u8(Number(isPrefix));
+  const writer = writeConditions(new Writer().u8(questionTypes[question.type]), question.filter);
   if (question.type === 'list') return writer.text(question.search).varint(question.maxBytes).finish();
+  if (question.type === 'events') writeConditions(writer, question.share).varint(question.maxBytes);
   const { metric, grouping, range, statistic, combine, limit, chosen } = question;
   writer.text(metric).u8(groupings.indexOf(grouping.type));
   if (grouping.type === 'label') writer.text(grouping.label);
@@ -136,16 +168,20 @@ export function encodeQuestion(question: SeriesQuestion): Uint8Array {
 export function decodeQuestion(payload: Uint8Array): SeriesQuestion | null {
   const reader = new Reader(payload);
   const type = reader.u8();
-  const filter = readList(reader, questionLimits.conditions, () => ({
-    label: readText(reader),
-    value: readText(reader),
-    isPrefix: reader.varintUpTo(1) === 1,
-  }));
+  const filter = readConditions(reader);
   let question: SeriesQuestion | null = null;
   if (type === questionTypes.values) question = readValuesQuestion(reader, filter);
   if (type === questionTypes.list)
     question = { type: 'list', filter, search: readText(reader), maxBytes: reader.varint() };
+  if (type === questionTypes.events) question = readEventsQuestion(reader, filter);
   return reader.failed ? null : question;
+}
+
+function readEventsQuestion(reader: Reader, filter: readonly LabelCondition[]): EventsQuestion | null {
+  const share = readConditions(reader);
+  const maxBytes = reader.varint();
+  const values = readValuesQuestion(reader, filter);
+  return values && { ...values, type: 'events', share, maxBytes };
 }
 
 function readValuesQuestion(reader: Reader, filter: readonly LabelCondition[]): ValuesQuestion | null {
@@ -173,7 +209,7 @@ export function encodeRefusal(refusal: Refusal): Uint8Array {
 }
 
 /** Each value is the difference of its code from the previous code, which mostly takes one or two bytes. */
-function writeValues(writer: Writer, values: Float64Array): void {
+export function writeValues(writer: Writer, values: Float64Array): void {
   let previous = 0;
   for (const value of values) {
     const code = encodeValue(value);
@@ -182,7 +218,7 @@ function writeValues(writer: Writer, values: Float64Array): void {
   }
 }
 
-function readValues(reader: Reader, steps: number): Float64Array {
+export function readValues(reader: Reader, steps: number): Float64Array {
   let code = 0;
   return new Float64Array(steps).map(() => {
     code += reader.svarint();
@@ -198,8 +234,7 @@ export function encodeValuesAnswer({ unit, lines, rest, lacking = [] }: ValuesAn
   if (rest !== null) writeValues(writer, rest.values);
   const all = rest === null ? lines : [...lines, rest];
   if (lacking.length === 0 && all.every(({ partial, weights }) => !partial && !weights)) return writer.finish();
-  writer.varint(lacking.length);
-  for (const { reason, first, count } of lacking) writer.u8(lackReasons.indexOf(reason)).varint(first).varint(count);
+  writeLacking(writer, lacking);
   for (const line of all) {
     const presence = encodePresence(line);
     if (writer.length + presence.length > limits.maxAnswerBytes) break;
@@ -238,14 +273,14 @@ function withPresence(reader: Reader, line: Line): Line {
 }
 
 /** Returns null for a malformed answer. */
-function decodeAnswer<Answer>(payload: Uint8Array, read: (reader: Reader) => Answer): Answer | Refusal | null {
+export function decodeAnswer<Answer>(payload: Uint8Array, read: (reader: Reader) => Answer): Answer | Refusal | null {
   const reader = new Reader(payload);
   const status = reader.u8();
   const answer = status === 0 ? read(reader) : (refusals[status - 1] ?? null);
   return reader.failed ? null : answer;
 }
 
-const maxSeriesCount = 1_000_000;
+export const maxSeriesCount = 1_000_000;
 
 export function decodeValuesAnswer(
   payload: Uint8Array,
@@ -261,7 +296,7 @@ export function decodeValuesAnswer(
     const series = reader.varintUpTo(maxSeriesCount);
     const rest = series === 0 ? null : { name: '', series, values: readValues(reader, range.steps) };
     if (reader.remaining === 0) return { unit, lines, rest };
-    const lacking = readList(reader, questionLimits.lackingSpans, () => readLackingSteps(reader, range.steps));
+    const lacking = readLacking(reader, range.steps);
     return {
       unit,
       lines: lines.map((line) => withPresence(reader, line)),
@@ -271,11 +306,18 @@ export function decodeValuesAnswer(
   });
 }
 
-function readLackingSteps(reader: Reader, steps: number): LackingSteps {
-  // A later release may know further reasons.
-  const reason = lackReasons[reader.u8()] ?? 'not-measured';
-  const first = reader.varintUpTo(steps);
-  return { reason, first, count: reader.varintUpTo(steps - first) };
+export function writeLacking(writer: Writer, lacking: readonly LackingSteps[]): void {
+  writer.varint(lacking.length);
+  for (const { reason, first, count } of lacking) writer.u8(lackReasons.indexOf(reason)).varint(first).varint(count);
+}
+
+export function readLacking(reader: Reader, steps: number): LackingSteps[] {
+  return readList(reader, questionLimits.lackingSpans, () => {
+    // A later release may know further reasons.
+    const reason = lackReasons[reader.u8()] ?? 'not-measured';
+    const first = reader.varintUpTo(steps);
+    return { reason, first, count: reader.varintUpTo(steps - first) };
+  });
 }
 
 export function encodeListAnswer({ metrics, hasMore }: ListAnswer): Uint8Array {

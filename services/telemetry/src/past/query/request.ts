@@ -5,6 +5,7 @@ import { cutRange, readQueryTime } from './query-time.ts';
 import { type LabelCondition, readFilter, splitMetricId } from './label-filter.ts';
 import {
   encodeQuestion,
+  type EventsQuestion,
   type Grouping,
   type ListQuestion,
   questionLimits,
@@ -24,7 +25,8 @@ const minAlignedPoints = 24;
 /** The values of all answers to one question, which keeps these answers near one megabyte. */
 const maxNetworkValues = 600_000;
 const settleMs = 25_000;
-const listBytes = { network: 1_000_000, min: 4_000 } as const;
+/** The size of all listings, or of all numbers of events, that answer one question. */
+const answerBytes = { network: 1_000_000, min: 4_000 } as const;
 /** The room that the second round of a question needs for the hashes of its lines. */
 const chosenBytes = 5 * questionLimits.lines;
 
@@ -59,8 +61,9 @@ function readGrouping(by: string): Grouping {
 
 /** @throws ProblemError if the question does not fit into a message */
 function checked<Question extends SeriesQuestion>(question: Question, text: string): Question {
-  const texts = [text, ...question.filter.flatMap(({ label, value }) => [label, value])];
-  if (question.filter.length > questionLimits.conditions)
+  const filters = question.type === 'events' ? [question.filter, question.share] : [question.filter];
+  const texts = [text, ...filters.flat().flatMap(({ label, value }) => [label, value])];
+  if (filters.some(({ length }) => length > questionLimits.conditions))
     reject(`A filter has at most ${questionLimits.conditions} labels.`);
   if (texts.some((part) => encodeUtf8(part).length > questionLimits.textBytes))
     reject(`A name, a search or the value of a label has at most ${questionLimits.textBytes} bytes.`);
@@ -135,8 +138,41 @@ export function readValuesQuery(
   return { question: checked(question, metric), limit };
 }
 
+/** What a chart computes from numbers of events. */
+export type EventsFunction = { readonly quantile: number } | { readonly share: string };
+
+function readQuantile(text: string): number {
+  const quantile = /^0?\.\d{1,9}$/.test(text.trim()) ? Number(text) : 0;
+  return quantile > 0 ? quantile : reject(`quantile=${text}: expected a number between 0 and 1, such as 0.99.`);
+}
+
+/**
+ * Reads a request that has `quantile` or `share`. The question is the same for all quantiles, so they share their answers.
+ * @throws ProblemError
+ */
+export function readEventsQuery(
+  query: ValuesQuery,
+  machines: number,
+  nowMs: number,
+): { question: EventsQuestion; limit: number; wanted: EventsFunction } {
+  const { question: values, limit } = readValuesQuery(query, machines, nowMs);
+  const { quantile, share: written } = query;
+  if (quantile !== undefined && written !== undefined) reject('Choose either a quantile or a share.');
+  if (values.statistic === 'max' || values.combine !== null)
+    reject('A quantile or a share is computed from all events of a step, so it has no maximum, sum or mean.');
+  const share = readConditions('share', written);
+  if (written !== undefined && share.length === 0) reject('share: expected labels, such as status=5*.');
+  const question = checked({ ...values, type: 'events', share, maxBytes: maxAnswerBytesOf(machines) }, values.metric);
+  const wanted = written === undefined ? { quantile: readQuantile(quantile ?? '') } : { share: written };
+  return { question, limit, wanted };
+}
+
+function maxAnswerBytesOf(machines: number): number {
+  return Math.min(limits.maxAnswerBytes, Math.max(answerBytes.min, Math.floor(answerBytes.network / machines)));
+}
+
 /** @throws ProblemError */
 export function readListQuery({ search = '', filter }: ListQuery, machines: number): ListQuestion {
-  const maxBytes = Math.min(limits.maxAnswerBytes, Math.max(listBytes.min, Math.floor(listBytes.network / machines)));
+  const maxBytes = maxAnswerBytesOf(machines);
   return checked({ type: 'list', filter: readConditions('filter', filter), search: search.trim(), maxBytes }, search);
 }

@@ -3,49 +3,44 @@ import { eachSeries, type SeriesLine, type SeriesResponse } from '@starling/cont
 import { isProgram, limits, type NodeId } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
 import {
+  type ChartRequest,
   collect,
   type Collected,
+  groupedByMember,
   type HandlerOptions,
   lacksOf,
   lineKeyOf,
   machinesOf,
   markIncomplete,
   memberOfLine,
+  periodOf,
   timeoutsMs,
   toJson,
 } from './answers.ts';
 import type { AskOptions } from './asker.ts';
-import type { Audience } from './audience.ts';
 import { incompleteSpansOf } from './incomplete.ts';
 import { commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.ts';
 import { describeMetric } from './metric-traits.ts';
-import { decodeValuesAnswer, type Line, type ValuesAnswer, type ValuesQuestion } from './payloads.ts';
-import { mayBeOfProgram } from './programs.ts';
-import { endOfRange } from './query-time.ts';
+import { decodeValuesAnswer, histogramUnit, type Line, type ValuesAnswer, type ValuesQuestion } from './payloads.ts';
 import { networkTimeMs, replicatedAnswerOf } from './replicated-series.ts';
-import { readValuesQuery, type ValuesQuery } from './request.ts';
-import { programLabel } from '../series.ts';
+import { readValuesQuery } from './request.ts';
 
 export async function valuesChartOf(
   options: HandlerOptions,
-  audience: Audience,
-  query: ValuesQuery,
-  { reader, deadlineMs }: Pick<AskOptions, 'reader' | 'deadlineMs'>,
+  { query, audience, firstRound, countOfHistogram }: ChartRequest,
 ): Promise<SeriesResponse> {
   const { clock, network, asker } = options;
   const { by = 'machine' } = query;
   const nowMs = networkTimeMs(clock);
   const programs = network.statuses().filter(isProgram);
-  // Each machine then answers with a nameless line for itself, and with a line for each program.
-  const separatesPrograms = by === 'machine' && programs.length > 0 && mayBeOfProgram(query);
-  const asked = separatesPrograms ? { ...query, by: `label:${programLabel}` } : query;
-  const { question, limit } = readValuesQuery(asked, audience.asked.length, nowMs);
+  const { question, limit } = readValuesQuery(groupedByMember(query, programs), audience.asked.length, nowMs);
   const unable = audience.unable.filter(({ id }) => audience.goneSinceMs(id) > question.range.fromMs);
-  const endsAtMs = clock.now().monotonicMs + timeoutsMs.both;
-  const payloads = await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first, deadlineMs });
+  const endsAtMs = clock.now().monotonicMs + firstRound.timeoutMs + timeoutsMs.afterFirst;
+  const payloads = await asker.ask(audience.asked, question, firstRound);
   const collected = collect({ asked: audience.asked, unable }, payloads, (payload) =>
     decodeValuesAnswer(payload, question),
   );
+  if (countOfHistogram !== undefined && tellsOfHistogram(collected)) return countOfHistogram();
   const answers = new Map(collected.answers);
   const filledIn = new Set<NodeId>();
   await forEachInSlices(collected.missing.slice(0, limits.maxAskedNodes), async ({ id }) => {
@@ -72,7 +67,7 @@ export async function valuesChartOf(
   const firstRanking = addUp();
   const chosen = firstRanking.slice(0, limit).map(({ name }) => name);
   const leftMs = Math.max(0, endsAtMs - clock.now().monotonicMs);
-  const secondRound = { reader, timeoutMs: timeoutsMs.second, deadlineMs: leftMs };
+  const secondRound = { reader: firstRound.reader, timeoutMs: timeoutsMs.second, deadlineMs: leftMs };
   const second = await askForHiddenLines(
     asker,
     answers,
@@ -98,9 +93,7 @@ export async function valuesChartOf(
     metric: describeMetric(question.metric, unit, question.combine),
     by,
     statistic: question.statistic,
-    from: new Date(question.range.fromMs).toISOString(),
-    to: new Date(endOfRange(question.range)).toISOString(),
-    stepSeconds: question.range.stepMs / 1_000,
+    ...periodOf(question.range),
     lines: lines.map(({ name, series, values }): SeriesLine => ({
       ...(by === 'machine' ? memberOfLine(name, audience, programs) : { name }),
       series,
@@ -110,6 +103,11 @@ export async function valuesChartOf(
     machines: machinesOf(audience, collected, filledIn),
     incomplete: incompleteSpansOf(lacks, drawn, question.range),
   };
+}
+
+function tellsOfHistogram({ answers }: Collected<ValuesAnswer>): boolean {
+  const all = [...answers.values()];
+  return all.some(({ unit }) => unit === histogramUnit) && all.every(({ lines }) => lines.length === 0);
 }
 
 function needsSecondRound(by: string, { missing }: Collected<unknown>): boolean {

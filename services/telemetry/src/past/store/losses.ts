@@ -5,7 +5,8 @@
 import { BoundedMap } from '@starling/gossip';
 import { type StateDeclaration, stored } from '../../feature/state.ts';
 import { endOfRange } from '../query/query-time.ts';
-import { minuteMs, storedSourceOf } from './layout.ts';
+import { minuteMs, type SeriesDefinition, storedSourceOf } from './layout.ts';
+import { histogramKeyOf } from './room.ts';
 import type { StepRange } from './step-totals.ts';
 
 /** Consecutive minutes in which the counters of a source lack events. The times are Unix times. */
@@ -17,6 +18,7 @@ interface Interruption {
 
 /** The Unix times between which limits have cost a metric series. */
 export interface Cut {
+  /** The name of a metric, or the key of a histogram that has lost a bucket. */
   readonly metric: string;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -51,7 +53,7 @@ export class Losses {
   readonly #cuts = new BoundedMap<string, Cut>(maxCutMetrics);
   readonly #interruptions: Interruption[];
   readonly #save: () => unknown;
-  #hasNewInterruption = false;
+  #hasNewLoss = false;
   #beganAtMs: number | undefined;
 
   /** @param save puts the losses on the disk at once */
@@ -95,15 +97,26 @@ export class Losses {
     });
   }
 
+  /** Call it when a bucket has lost its slot. The other buckets of its histogram would give a wrong quantile. */
+  noteLostBucket(bucket: SeriesDefinition, endedAtMs: number): void {
+    this.noteCut(histogramKeyOf(bucket), endedAtMs, 0);
+    this.#hasNewLoss = true;
+  }
+
+  /** Returns the Unix time until which the histogram of this series lacks a bucket; 0 if it lacks none. */
+  partialUntilMs(series: SeriesDefinition): number {
+    return this.#cuts.get(histogramKeyOf(series))?.untilMs ?? 0;
+  }
+
   /** Call it when a minute is saved. Otherwise a crash could leave a rate that is too low without its mark. */
   saveInterruptions(): void {
-    if (this.#hasNewInterruption) this.#save();
-    this.#hasNewInterruption = false;
+    if (this.#hasNewLoss) this.#save();
+    this.#hasNewLoss = false;
   }
 
   /** @param fromMs the Unix time at which the interrupted minute begins */
   noteInterruption(wholeSource: string, fromMs: number): void {
-    this.#hasNewInterruption = true;
+    this.#hasNewLoss = true;
     const source = storedSourceOf(wholeSource);
     const toMs = fromMs + minuteMs;
     const last = this.#interruptions.filter((interruption) => interruption.source === source).at(-1);

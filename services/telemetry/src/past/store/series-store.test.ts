@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { shareOf, whole } from '../query/coverage.ts';
 import { SeriesRecorder } from './series-recorder.ts';
-import { minuteMs, startMs, usage, VirtualStore } from '../series.fixture.ts';
+import { minuteMs, startMs, usage, VirtualStore, waits } from '../series.fixture.ts';
 import { decodeValue, encodeValue } from './value-code.ts';
 import { fileBytes, positionOfTier } from './layout.ts';
 import { SeriesStore } from './series-store.ts';
@@ -257,4 +257,34 @@ it('a series continues under its new labels, also after a restart, but never as 
   await machine.store.close();
   await machine.start();
   expect(await machine.values(1, 4)).toEqual({ 'of-a': [1, 1, 2, 2], 'of-b': [null, null, 9, 9] });
+});
+
+const bucketsOf = (machine: VirtualStore, count: number, service = 'shop') =>
+  waits(Object.fromEntries(Array.from({ length: count }, (_, i) => [`${i}:${i + 1}`, machine.monotonicMs])), {
+    service,
+  });
+
+it('a histogram that does not fit is refused whole, and leaves its room to a smaller histogram', async () => {
+  const machine = await new VirtualStore().start(600);
+  await machine.run(2, () => [...bucketsOf(machine, 501), ...many(100, 'app'), ...bucketsOf(machine, 450, 'blog')]);
+  expect([countOf(machine, 'buckets of shop'), countOf(machine, 'buckets of blog')]).toEqual([0, 450]);
+  expect(machine.store.obstacles.histograms).toMatchObject([{ name: 'wait_seconds_bucket', refusal: 'limit' }]);
+});
+
+it('a histogram that outgrows the store keeps its past, and gets no further values', async () => {
+  const machine = await new VirtualStore().start(200);
+  await machine.run(3, () => bucketsOf(machine, 200));
+  await machine.run(3, () => bucketsOf(machine, 201));
+  expect(await machine.values(1, 6)).toEqual({ shop: [1_000, 1_000, 1_000, 1_000, null, null] });
+  expect(machine.store.obstacles.histograms).toHaveLength(1);
+});
+
+it('in a full store, an ended series gives way before a histogram, which then goes whole', async () => {
+  const machine = await new VirtualStore().start(200);
+  await machine.run(2, () => [...bucketsOf(machine, 190), ...many(10, 'ended')]);
+  await machine.run(62, () => bucketsOf(machine, 190), minuteMs);
+  await machine.run(1, () => [...bucketsOf(machine, 190), ...many(10, 'new')]);
+  expect([countOf(machine, 'buckets of shop'), countOf(machine, 'new')]).toEqual([190, 10]);
+  await machine.run(1, () => [...bucketsOf(machine, 190), ...many(11, 'new')]);
+  expect([countOf(machine, 'buckets of shop'), countOf(machine, 'new')]).toEqual([0, 11]);
 });

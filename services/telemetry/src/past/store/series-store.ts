@@ -2,7 +2,7 @@
 import { groupBy } from '@starling/contract';
 import { metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../feature/block-storage.ts';
-import { type MeasurementGaps, noGaps, type RecordedValue } from '../series.ts';
+import { isBucket, type MeasurementGaps, noGaps, type RecordedValue } from '../series.ts';
 import {
   encodeEntry,
   fileBytes,
@@ -13,7 +13,7 @@ import {
   storedSourceOf,
 } from './layout.ts';
 import { Losses } from './losses.ts';
-import { chooseReplaced } from './room.ts';
+import { chooseReplaced, endedMinutes, histogramKeyOf, type Occupant, replaceableByBuckets } from './room.ts';
 import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.ts';
 import type { Beginning, StepValues } from './step-totals.ts';
 
@@ -39,9 +39,20 @@ export interface StoredSeries {
   latest: { value: number; atMs: number; heldUntilMs: number } | null;
 }
 
+type Refusal = 'limit' | 'no-room' | 'long-labels';
+
+interface RefusedHistogram {
+  /** The name of the buckets. */
+  readonly name: string;
+  readonly refusal: Refusal;
+  readonly retryAtMs: number;
+}
+
 /** Why some series have no past, or null. */
 export interface StoreObstacles {
-  readonly refusal: 'limit' | 'no-room' | 'long-labels' | null;
+  readonly refusal: Refusal | null;
+  /** The histograms of which no bucket is stored at present. */
+  readonly histograms: readonly RefusedHistogram[];
   /** The error of the last failed access to a file, such as `ENOSPC`. */
   readonly error: string | null;
 }
@@ -62,6 +73,8 @@ export class SeriesStore {
   readonly #byValue = new WeakMap<RecordedValue, StoredSeries | null>();
   /** Until when each source that has found no slot does not search again. */
   readonly #refusedUntilMs = new Map<string, number>();
+  /** By the key of the histogram. */
+  readonly #refusedHistograms = new Map<string, RefusedHistogram>();
   /** The opening of files and the saves, one after the other. */
   #work: Promise<void>;
   /** The series of the last complete measurement that wait for a new file. */
@@ -105,7 +118,8 @@ export class SeriesStore {
   }
 
   get obstacles(): StoreObstacles {
-    return { refusal: this.#refusal, error: this.#saveError ?? this.#openError };
+    const histograms = [...this.#refusedHistograms.values()];
+    return { refusal: this.#refusal, histograms, error: this.#saveError ?? this.#openError };
   }
 
   get series(): ReadonlySet<StoredSeries> {
@@ -132,19 +146,81 @@ export class SeriesStore {
     const offsetMs = wallMs - minute * minuteMs;
     for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000, surveyedSeconds, offsetMs);
     if (isComplete) this.#noteGaps(gaps, surveyedSeconds, monotonicMs);
-    if (isComplete) this.#beginAdmissions();
-    for (const recorded of values) {
-      const series = this.#find(recorded, isComplete, monotonicMs);
-      if (series !== undefined) addValue(series, recorded, surveyedSeconds, monotonicMs);
+    if (isComplete) this.#beginAdmissions(monotonicMs);
+    this.#addValues(values, isComplete, surveyedSeconds, monotonicMs);
+  }
+
+  /** The histograms come last, so that they get only the room that the other series leave. */
+  #addValues(values: readonly RecordedValue[], mayAdmit: boolean, surveyedSeconds: number, nowMs: number): void {
+    const add = (recorded: RecordedValue): void => {
+      const series = this.#find(recorded, mayAdmit, nowMs);
+      if (series !== undefined) addValue(series, recorded, surveyedSeconds, nowMs);
+    };
+    const { buckets = [], others = [] } = Object.groupBy(values, ({ metric }) =>
+      isBucket(metric) && !this.#hasOnlyReserved ? 'buckets' : 'others',
+    );
+    others.forEach(add);
+    for (const [key, histogram] of groupBy(buckets, ({ metric, source }) =>
+      histogramKeyOf({ name: metric.name, source }),
+    ))
+      if (this.#admitHistogram(key, histogram, nowMs)) histogram.forEach(add);
+  }
+
+  /** Gives a slot to each new bucket, or to none of them. Returns true if all buckets have a slot. */
+  #admitHistogram(key: string, buckets: readonly [RecordedValue, ...RecordedValue[]], nowMs: number): boolean {
+    const missing = buckets.filter((bucket) => !this.#isStored(bucket));
+    const isRefused = nowMs < (this.#refusedHistograms.get(key)?.retryAtMs ?? 0);
+    if (missing.length > 0 && isRefused) return false;
+    const outcome = missing.length === 0 ? 'room' : this.#makeRoom(missing, buckets, nowMs);
+    if (outcome === 'waiting') this.#waiting.push(...buckets);
+    else if (outcome === 'room') {
+      this.#refusedHistograms.delete(key);
+      for (const bucket of missing) this.#assignFreeSlot(bucket);
+    } else {
+      const { name } = buckets[0].metric;
+      this.#refusedHistograms.set(key, { name, refusal: outcome, retryAtMs: nowMs + retryMs });
+      this.losses.noteCut(name, this.#wallMs);
     }
+    return outcome === 'room';
+  }
+
+  #isStored(recorded: RecordedValue): boolean {
+    const cached = this.#byValue.get(recorded);
+    return cached && this.#all.has(cached) ? true : this.#byKey.has(keyOf(recorded.id, recorded.unit));
+  }
+
+  /** Frees a slot for each missing bucket, or adds a file. Changes nothing if the histogram cannot fit. */
+  #makeRoom(
+    missing: readonly RecordedValue[],
+    buckets: readonly RecordedValue[],
+    nowMs: number,
+  ): Refusal | 'room' | 'waiting' {
+    if (this.#isAddingFile) return 'waiting';
+    if (!missing.every(fitsEntry)) return 'long-labels';
+    const lacking = missing.length - (this.#files.size * slotsPerFile - this.#all.size);
+    if (lacking <= 0) return 'room';
+    const ids = new Set(buckets.map(({ id }) => id));
+    const replaceable = replaceableByBuckets(this.#occupants).filter(({ series }) => !ids.has(series.id));
+    const addable = this.#mayAddFile(nowMs) ? (this.#maxFiles - this.#files.size) * slotsPerFile : 0;
+    if (lacking > addable + replaceable.length) return addable === 0 ? this.#refusalWhenFull : 'limit';
+    if (addable > 0) {
+      this.#beginFile(nowMs);
+      return 'waiting';
+    }
+    for (const { series } of replaceable.slice(0, lacking)) this.#evict(series);
+    return 'room';
   }
 
   #isFirstRowShort(nowMs: number): boolean {
     return this.#files.get(0)?.isNew === true && nowMs - (this.#startedAtMs ?? nowMs) < minFirstRowMs;
   }
 
-  #beginAdmissions(): void {
+  #beginAdmissions(nowMs: number): void {
     this.#waiting = [];
+    // A histogram that still exists is refused again with its next values.
+    for (const [key, { name, retryAtMs }] of this.#refusedHistograms)
+      if (nowMs > retryAtMs + minuteMs) this.#refusedHistograms.delete(key);
+      else this.losses.noteCut(name, this.#wallMs);
     if (!this.#isAddingFile) this.#refusal = null;
   }
 
@@ -278,24 +354,21 @@ export class SeriesStore {
 
   #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
     if (this.#isAddingFile) return void this.#waiting.push(recorded);
-    const refusal = this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
+    const refusal = this.#refusalWhenFull;
     const isReserved = this.isReserved(recorded.id);
     if (!isReserved && (this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
-    const { name, attributes } = recorded.metric;
-    const source = storedSourceOf(recorded.source);
-    const definition: SeriesDefinition = { name, attributes, unit: recorded.unit, source };
-    if (encodeEntry({ ...definition, firstSequence: 0 }) === null) {
+    if (!fitsEntry(recorded)) {
       this.#byValue.set(recorded, null);
       return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     }
-    for (const file of this.#files.values())
-      if (file.slots.includes(undefined)) return this.#assignFreeSlot(file, definition, recorded);
-    if (this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs) {
-      this.#isAddingFile = true;
-      this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
+    const admitted = this.#assignFreeSlot(recorded);
+    if (admitted !== undefined) return admitted;
+    if (this.#mayAddFile(nowMs)) {
+      this.#beginFile(nowMs);
       return void this.#waiting.push(recorded);
     }
-    const replaced = this.#takeSlot(source, isReserved);
+    const definition = definitionOf(recorded);
+    const replaced = this.#takeSlot(definition.source, isReserved);
     if (replaced !== undefined)
       return this.#register(replaced.file, replaced.file.assign(replaced.entry.slot, definition));
     for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
@@ -303,19 +376,32 @@ export class SeriesStore {
     return this.#refuse(recorded, refusal);
   }
 
-  #assignFreeSlot(file: SeriesFile, definition: SeriesDefinition, { isOlderThanNode }: RecordedValue): StoredSeries {
-    const entry = file.assign(file.slots.indexOf(undefined), definition);
-    if (isOlderThanNode === true) file.addPresence(entry, Number.POSITIVE_INFINITY);
+  get #refusalWhenFull(): Refusal {
+    return this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
+  }
+
+  #mayAddFile(nowMs: number): boolean {
+    return this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs;
+  }
+
+  #beginFile(nowMs: number): void {
+    this.#isAddingFile = true;
+    this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
+  }
+
+  /** Returns undefined if no slot is free. */
+  #assignFreeSlot(recorded: RecordedValue): StoredSeries | undefined {
+    const file = this.#files.values().find(({ slots }) => slots.includes(undefined));
+    if (file === undefined) return undefined;
+    const entry = file.assign(file.slots.indexOf(undefined), definitionOf(recorded));
+    if (recorded.isOlderThanNode === true) file.addPresence(entry, Number.POSITIVE_INFINITY);
     return this.#register(file, entry);
   }
 
   /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
   #admitWaiting(nowMs: number): void {
     for (const file of this.#files.values()) if (file.isNew) file.advance(this.#minute, 0.001, 0);
-    for (const recorded of this.#waiting.splice(0)) {
-      const series = this.#find(recorded, true, nowMs);
-      if (series !== undefined) addValue(series, recorded, 0, nowMs);
-    }
+    this.#addValues(this.#waiting.splice(0), true, 0, nowMs);
   }
 
   #refuse({ metric }: RecordedValue, refusal: StoreObstacles['refusal']): undefined {
@@ -324,31 +410,42 @@ export class SeriesStore {
     return undefined;
   }
 
-  /** Removes the series whose slot the source may take. */
-  #takeSlot(source: string, isReserved: boolean): StoredSeries | undefined {
-    const occupants = [...this.#all]
+  /** The series that may lose their slots. */
+  get #occupants(): (Occupant & { readonly series: StoredSeries })[] {
+    return [...this.#all]
       .filter(({ id }) => !this.isReserved(id))
       .map((series) => {
         const { entry, file } = series;
         const idleMinutes = file.idleMinutesOf(entry);
-        return {
-          series,
-          source: entry.source,
-          idleMinutes,
-          ageMinutes: idleMinutes + entry.lastSequence - entry.firstSequence,
-        };
+        const ageMinutes = idleMinutes + entry.lastSequence - entry.firstSequence;
+        return { series, source: entry.source, idleMinutes, ageMinutes, isBucket: isBucket(entry) };
       });
+  }
+
+  /** Removes the series whose slot the source may take. */
+  #takeSlot(source: string, isReserved: boolean): StoredSeries | undefined {
+    const occupants = this.#occupants;
     // A reserved series counts as a source without any slot yet, so the largest source gives way.
-    const series = (
-      isReserved ? (chooseReplaced(occupants, '') ?? occupants.at(-1)) : chooseReplaced(occupants, source)
-    )?.series;
-    if (series === undefined) return undefined;
+    const chosen = isReserved ? (chooseReplaced(occupants, '') ?? occupants.at(-1)) : chooseReplaced(occupants, source);
+    if (chosen === undefined) return undefined;
+    const key = histogramKeyOf(chosen.series.entry);
+    // Without one living bucket, the other buckets of its histogram are of no use.
+    const takesHistogram = chosen.isBucket === true && chosen.idleMinutes < endedMinutes;
+    const evicted = takesHistogram ? occupants.filter(({ series }) => histogramKeyOf(series.entry) === key) : [chosen];
+    for (const { series } of evicted) this.#evict(series);
+    return chosen.series;
+  }
+
+  /** The entry stays in the file until another series gets the slot. */
+  #evict(series: StoredSeries): void {
+    const { id, entry, file } = series;
+    const endedAtMs = this.#wallMs - file.idleMinutesOf(entry) * minuteMs;
+    this.losses.noteCut(entry.name, endedAtMs, 0);
+    if (isBucket(entry)) this.losses.noteLostBucket(entry, endedAtMs + minuteMs);
     this.#all.delete(series);
-    const endedAtMs = this.#wallMs - series.file.idleMinutesOf(series.entry) * minuteMs;
-    this.losses.noteCut(series.entry.name, endedAtMs, 0);
-    const key = keyOf(series.id, series.entry.unit);
+    file.slots[entry.slot] = undefined;
+    const key = keyOf(id, entry.unit);
     if (this.#byKey.get(key) === series) this.#byKey.delete(key);
-    return series;
   }
 
   #register(file: SeriesFile, entry: SlotSeries): StoredSeries {
@@ -412,6 +509,14 @@ function addValue(series: StoredSeries, recorded: RecordedValue, surveyedSeconds
   series.latest.atMs = nowMs;
   series.latest.value = value;
   series.latest.heldUntilMs = seconds > rareSeconds.min && seconds < rareSeconds.max ? nowMs + 1_200 * seconds : 0;
+}
+
+function definitionOf({ metric: { name, attributes }, unit, source }: RecordedValue): SeriesDefinition {
+  return { name, attributes, unit, source: storedSourceOf(source) };
+}
+
+function fitsEntry(recorded: RecordedValue): boolean {
+  return encodeEntry({ ...definitionOf(recorded), firstSequence: 0 }) !== null;
 }
 
 function keyOf(id: string, unit: string): string {
