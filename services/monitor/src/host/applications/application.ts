@@ -10,7 +10,7 @@ import {
 } from './combined-series.ts';
 import type { Scrape } from './replica.ts';
 import { scrapeIntervalMs } from './rising-total.ts';
-import { isMachineName } from './series-names.ts';
+import { cutMarkOf, isMachineName } from './series-names.ts';
 import type { Period } from './stated-total.ts';
 import type { Obstacle, Target } from './target.ts';
 import { familyOf, surplusFamilies } from './whole-metrics.ts';
@@ -212,18 +212,12 @@ export class Application {
   }
 }
 
-/** Returns a reading without a value for each metric that is left out. A chart then says that it lacks this machine's part. */
 function marksOf({ cutMetrics, stored, source, state }: Application): SeriesReading[] {
   if (cutMetrics.size === 0 || state === 'left') return [];
   return [...cutMetrics.difference(new Set(stored.map(({ metric }) => metric.name)))]
     .filter((name) => name.length <= limits.markedNameLength && !isMachineName(name))
     .slice(0, limits.markedNames)
-    .map((name) => ({
-      metric: { name, attributes: { 'starling.cut': source }, unit: '1', type: 'gauge' },
-      value: undefined,
-      source,
-      isCut: true,
-    }));
+    .map((name) => cutMarkOf(name, source));
 }
 
 function describeCut(keptSeries: number, cutMetrics: readonly string[]): Obstacle[] {

@@ -6,6 +6,7 @@ import type { SeriesReading } from '@starling/telemetry/records';
 import type { Probes } from '../../platform/probes/probes.ts';
 import { type Result, Services } from './application.ts';
 import { ExportedPages } from './exported-pages.ts';
+import { Histograms } from './histograms.ts';
 import { Replica } from './replica.ts';
 import { SeriesNames } from './series-names.ts';
 import type { Obstacle, Target } from './target.ts';
@@ -24,18 +25,22 @@ interface Tools {
 export class Applications {
   readonly #tools: Tools;
   readonly #services = new Services();
+  readonly #histograms: Histograms;
   readonly #exported: ExportedPages | null;
   /** The replicas by their services and ids, oldest first. */
   readonly #replicas = new Map<string, Replica>();
 
   constructor(tools: Tools) {
     this.#tools = tools;
+    this.#histograms = new Histograms((service, { name, labels }) =>
+      new SeriesNames(service, tools.labelSecret).define({ name, labels, type: 'counter' }),
+    );
     this.#exported = tools.exportsPages === true ? new ExportedPages(tools.labelSecret) : null;
   }
 
   /** The obstacle of each application that has one, by service. */
   get obstacles(): ReadonlyMap<string, Obstacle> {
-    return this.#services.obstacles;
+    return new Map([...this.#histograms.obstacles, ...this.#services.obstacles]);
   }
 
   /** Runs one round. Each application gets its values as soon as its own replicas have answered. */
@@ -48,23 +53,33 @@ export class Applications {
     this.#exported?.beginRound(admitted, roundMs);
     const byService = groupBy(this.#pair(admitted), ([{ service }]) => service);
     const services = [...new Set(admitted.map(({ service }) => service))];
+    const round = this.#services.beginRound(services, roundMs);
+    this.#histograms.keepOnly(new Set(round.map(({ application }) => application.service)));
     await Promise.all(
-      this.#services.beginRound(services, roundMs).map(async ({ application, share }) => {
+      round.map(async ({ application, share }) => {
         const pairs = byService.get(application.service) ?? [];
         const results = await Promise.all(pairs.map(([target, replica]) => this.#scrapeOne(target, replica, roundMs)));
         application.take(results, share, this.#nowMs);
+        this.#histograms.take(application.service, {
+          increases: results.flatMap(({ buckets }) => buckets?.increases ?? []),
+          unread: results.flatMap(({ buckets }) => buckets?.unread ?? []),
+          isInterrupted:
+            this.#nowMs < application.interruptedUntilMs ||
+            results.some(({ replica }) => replica.failingSinceMs !== null),
+          atMs: roundMs,
+        });
       }),
     );
   }
 
   /** Returns the series for the recorder. */
   series(): SeriesReading[] {
-    return this.#services.series(this.#nowMs);
+    return [...this.#services.series(this.#nowMs), ...this.#histograms.series()];
   }
 
   /** Returns the series for the rules. */
   readings(): RankedReading[] {
-    return this.#services.readings(this.#nowMs);
+    return [...this.#services.readings(this.#nowMs), ...this.#histograms.readings()];
   }
 
   /** Returns the series for Prometheus. */

@@ -36,7 +36,7 @@ export interface Round {
 /** A series outlasts its gauge or its last replica by this time, which a deployment does not reach. */
 export const heldMs = 5 * 60_000;
 /** After a restart, a program lacks many counters until their first event. So an absent counter stays at rest for a day. */
-const counterHeldMs = 86_400_000;
+export const counterHeldMs = 86_400_000;
 
 export type Reader = 'rules' | 'recorder';
 

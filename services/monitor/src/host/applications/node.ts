@@ -9,6 +9,7 @@
  * instead of its name (combined-series.ts), so a chart continues across a rollout. The recorder stores these series, and
  * the rules evaluate them. A series enters the gossip only while it has a condition, or if the policy lists its metric
  * under `history`. The programs on the library that this node has adopted are stored in the same way (programs.ts).
+ * The buckets of a histogram are added up over the replicas (histograms.ts), from pages or from snapshots.
  */
 import { signingInput } from '@starling/gossip/format';
 import { readBoolean, readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
@@ -26,6 +27,7 @@ import { probeSettings } from '../../platform/probes/settings.ts';
 import { Applications } from './applications.ts';
 import { findContainerTargets } from './container-targets.ts';
 import { findPodTargets } from './pod-targets.ts';
+import { ProgramHistograms } from './program-histograms.ts';
 import { Programs, publishedNamesByPod } from './programs.ts';
 import { scrapeIntervalMs } from './rising-total.ts';
 import type { Obstacle, Target } from './target.ts';
@@ -59,15 +61,22 @@ export const appMetricsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: (context) => {
     const programs = new Programs(context.network);
+    const histograms = new ProgramHistograms(context.self.id, context.network);
+    context.network.onSnapshot((snapshot) => context.guard(() => histograms.onSnapshot(snapshot)));
     let listed: readonly string[] = [];
     const listGaps = (): void => {
-      const obstacles = new Map([...programs.obstacles, ...(scraping?.applications.obstacles ?? [])]);
+      const obstacles = new Map([
+        ...histograms.obstacles,
+        ...programs.obstacles,
+        ...(scraping?.applications.obstacles ?? []),
+      ]);
       listed = noteGaps(context, obstacles, listed);
     };
     const scraping = startScraping(context, listGaps);
     return {
       series: () => {
-        const ofPrograms = programs.series(context.adoptedPrograms(), context.clock.now().monotonicMs);
+        const now = context.clock.now();
+        const ofPrograms = [...programs.series(context.adoptedPrograms(), now.monotonicMs), ...histograms.series(now)];
         listGaps();
         return [...(scraping?.applications.series() ?? []), ...ofPrograms];
       },

@@ -128,3 +128,18 @@ it.each([15, 40, 60, 120])(
     expect([machine.store.series.size, wrong]).toEqual([2, []]);
   },
 );
+
+it('a dishonest program stores no name of the machine, and no invalid name or label', () => {
+  const gauge = (name: string, labels = {}) => ({ name, unit: '1', type: 'gauge', series: [{ labels, value: 1 }] });
+  const metrics = [
+    gauge('system.cpu.utilization'),
+    gauge('red\u001b[31m'),
+    gauge('queue_length', { queue: 'a\nb' }),
+    gauge('workers', { 'starling.bucket': '0:1' }),
+  ];
+  publish('a', 0, {});
+  snapshots.set('a', { ...snapshots.get('a'), metrics: () => metrics });
+  expect(measure(7, 'a')).toEqual(['workers #1: 1/s for 1 s']);
+  expect(recorder.gaps.cutMetrics).toEqual(new Set(['queue_length']));
+  expect(programs.obstacles.get('shop')?.text).toBe('a name is invalid, or reserved for metrics of the machine');
+});

@@ -3,13 +3,19 @@
  * with numbered replicas and marked restarts.
  */
 import { type NodeStatus, replicaOfProgram } from '@starling/contract';
-import { flatSeriesOf, type MetricDefinition, metricId, type NodeId } from '@starling/gossip';
+import { flatSeriesOf, metricId, type NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '@starling/telemetry/feature';
-import { programLabel, type SeriesReading } from '@starling/telemetry/records';
-import { ProgramReader, type ProgramSources, type ProgramTotals } from '../../core/rules/programs/program-reader.ts';
+import type { SeriesReading } from '@starling/telemetry/records';
+import {
+  ProgramReader,
+  type ProgramSources,
+  type ProgramTotals,
+  type ProgramValue,
+} from '../../core/rules/programs/program-reader.ts';
 import { type ReplicaState, type Result, Services } from './application.ts';
 import type { Sample } from './combined-series.ts';
 import { type PageTotal, ReplicaCounters } from './replica-counters.ts';
+import { defineProgramSeries, isStorableName } from './series-names.ts';
 import type { Obstacle } from './target.ts';
 
 /** An ended program stays for its last totals, and for one more round in which the recorder sees a counter that began there. */
@@ -80,6 +86,8 @@ class ProgramRun implements ReplicaState {
   readonly #counters = new ReplicaCounters();
   #totals: ProgramTotals | undefined;
   #increases: readonly Sample[] = [];
+  /** Why counters of the newest totals are left out, by their names. */
+  #counterFlaws = new Map<string, string>();
 
   constructor(network: ProgramSources, program: NodeStatus) {
     this.service = replicaOfProgram(program).service;
@@ -97,15 +105,18 @@ class ProgramRun implements ReplicaState {
     this.#increases = isNew
       ? this.#takeTotals(totals)
       : this.#increases.map((sample) => ({ ...sample, value: Number.isNaN(sample.value) ? Number.NaN : 0, spanMs: 0 }));
-    const levels = (program === undefined ? [] : gauges).map(({ metric, value }) => ({
-      metric: this.#stored(metric),
+    const flaws = new Map(this.#counterFlaws);
+    const levels = this.#define(program === undefined ? [] : gauges, flaws).map(({ metric, value }) => ({
+      metric,
       value: program?.state === 'alive' ? (value ?? Number.NaN) : Number.NaN,
     }));
+    const [flaw] = flaws.values();
     return {
       target: { id: this.#id, name: this.#id, isReady: true, isRunning: true },
       replica: this,
       samples: [...levels, ...this.#increases],
-      obstacle: null,
+      obstacle: flaw === undefined ? null : { reason: 'app-metrics-invalid', text: flaw },
+      cutMetrics: [...flaws.keys()].filter(isStorableName),
       lacksEvents: isNew && this.#counters.lacksEvents,
       ...(totals && { period }),
     };
@@ -114,16 +125,20 @@ class ProgramRun implements ReplicaState {
   #takeTotals(totals: ProgramTotals): Sample[] {
     this.#totals = totals;
     const byId = new Map<string, PageTotal>();
-    for (const { metric, value: total = Number.NaN, hasPast = false } of totals.counters)
-      if (Number.isFinite(total)) byId.set(metricId(metric), { metric: this.#stored(metric), total, hasPast });
+    this.#counterFlaws = new Map();
+    const counters = this.#define(totals.counters, this.#counterFlaws);
+    for (const { metric, value: total = Number.NaN, hasPast = false } of counters)
+      if (Number.isFinite(total)) byId.set(metricId(metric), { metric, total, hasPast });
     return this.#counters.read(byId, { scope: '', isWhole: true, followsFailure: false, atMs: totals.atMs });
   }
 
-  /** A program's own labels must not pose as the labels of Starling. */
-  #stored(metric: MetricDefinition): MetricDefinition {
-    const own = Object.entries(metric.attributes).map(
-      ([key, value]) => [key.replace(/^(?=starling\.)/, 'exported_'), value] as const,
-    );
-    return { ...metric, attributes: { ...Object.fromEntries(own), [programLabel]: this.service } };
+  /** Returns the values under their stored names. `flaws` gets the reason for each metric that lacks a series. */
+  #define(values: readonly ProgramValue[], flaws: Map<string, string>): ProgramValue[] {
+    return values.flatMap((value) => {
+      const metric = defineProgramSeries(value.metric, this.service);
+      if (typeof metric !== 'string') return { ...value, metric };
+      flaws.set(value.metric.name, metric);
+      return [];
+    });
   }
 }

@@ -5,6 +5,7 @@ import type { Probes } from '../../platform/probes/probes.ts';
 import { type PrometheusSeries, type TextLimits, TextReader, UntypedCounters } from '@starling/telemetry/machine';
 import type { Sample } from './combined-series.ts';
 import { matchesName } from './declaration.ts';
+import { bucketReaderOf, PageBuckets, type PageIncreases } from './page-buckets.ts';
 import { type PageReading, type PageTotal, ReplicaCounters } from './replica-counters.ts';
 import type { SeriesNames } from './series-names.ts';
 import { isSelected, type Obstacle, type Page, unreadable } from './target.ts';
@@ -19,6 +20,7 @@ export interface Scrape {
   readonly lacksEvents?: boolean;
   /** True if the second reader has got the page to its end, or to that reader's limit. */
   readonly isCopied?: boolean;
+  readonly buckets?: PageIncreases;
 }
 
 interface PageValues {
@@ -41,6 +43,7 @@ export class Replica {
   hasMissedRound = false;
   readonly #names: SeriesNames;
   readonly #counters = new ReplicaCounters();
+  readonly #buckets = new PageBuckets();
   readonly #untyped = new UntypedCounters();
   /**
    * The series of the last good page, by their names and labels as the application wrote them. A text is the reason why
@@ -72,7 +75,8 @@ export class Replica {
       for (const pattern of unmatched) if (matchesName(pattern, name)) unmatched.delete(pattern);
       return isSelected(page, name);
     }, pageLimits);
-    const readers = copy === null ? [reader] : [reader, copy];
+    const bucketReader = bucketReaderOf(page, pageLimits);
+    const readers = copy === null ? [reader, bucketReader] : [reader, bucketReader, copy];
     const onText = (text: string): boolean =>
       readers.map((one) => one.write(Buffer.from(text, 'latin1'))).includes(true);
     const failure = await readPage({ address, port, path, timeoutMs, onText });
@@ -83,18 +87,27 @@ export class Replica {
     const limit = describeLimit(reader.reachedLimit);
     if (series.length === 0 && error !== undefined)
       return { samples: null, obstacle: limit ?? unreadable(`port ${port}: the page is not in the Prometheus format`) };
-    const { samples, cutMetrics, flaw } = this.#take(series, {
+    const reading = {
       scope: JSON.stringify([port, path, selection]),
       isWhole: error === undefined,
       followsFailure: this.hasMissedRound,
       atMs: roundMs,
-    });
+    };
+    const { samples, cutMetrics, flaw } = this.#take(series, reading);
+    const buckets = this.#buckets.read(bucketReader, reading, samples);
     const partialNames = new Set(series.filter(({ family }) => cut.has(family.name)).map(({ name }) => name));
     const omittedNames = omitted.flatMap((name) => [name, `${name}_sum`, `${name}_count`]);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
     const { lacksEvents } = this.#counters;
     const isCopied = failure === null || copy?.isFull === true;
-    return { samples, obstacle, cutMetrics: [...cutMetrics, ...partialNames, ...omittedNames], lacksEvents, isCopied };
+    return {
+      samples,
+      obstacle,
+      cutMetrics: [...cutMetrics, ...partialNames, ...omittedNames],
+      lacksEvents,
+      isCopied,
+      buckets,
+    };
   }
 
   #take(series: readonly PrometheusSeries[], reading: PageReading): TakenPage {

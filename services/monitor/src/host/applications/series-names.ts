@@ -4,6 +4,7 @@ import { type MaskedLabels, writtenLabels } from '../../core/rules/masked-labels
 import { withTag } from '@starling/runtime';
 import { quoteLabel, withoutAddresses } from '@starling/runtime/masking';
 import { defineMetric, type PrometheusSeries } from '@starling/telemetry/machine';
+import { programLabel, type SeriesReading } from '@starling/telemetry/records';
 
 /** The store of series has this much room for a name with its labels. */
 const maxIdBytes = 400;
@@ -12,6 +13,42 @@ const maxLabels = 16;
 /** The default rules about jobs read metrics that begin with `starling_`, so these names belong to the machine too. */
 export function isMachineName(name: string): boolean {
   return reservedName.test(name) || name.startsWith('starling_');
+}
+
+/** Returns false for a name that no application may store, and that no text may quote. */
+export function isStorableName(name: string): boolean {
+  const isValid = metricError({ name, attributes: {}, unit: '', type: 'gauge', exponent: 0 }) === null;
+  return isValid && !reservedName.test(name) && withoutAddresses(name) === name;
+}
+
+/** Returns a reading without a value for a metric that is left out. A chart then says that it lacks this machine's part. */
+export function cutMarkOf(name: string, source: string): SeriesReading {
+  const metric = { name, attributes: { 'starling.cut': source }, unit: '1', type: 'gauge' } as const;
+  return { metric, value: undefined, source, isCut: true };
+}
+
+/** Returns why the labels of a series cannot be stored, or undefined. One of the labels names the service. */
+function errorOfLabels(metric: MetricDefinition): string | undefined {
+  const pairs = Object.entries(metric.attributes);
+  if (pairs.length > maxLabels + 1) return `a series of ${metric.name} has more than ${maxLabels} labels`;
+  const hasBadLabel = pairs.some(([key, value]) => metricError({ ...metric, attributes: { [key]: value } }) !== null);
+  return hasBadLabel || Buffer.byteLength(metricId(metric)) > maxIdBytes
+    ? `a series of ${metric.name} has invalid or long labels`
+    : undefined;
+}
+
+/**
+ * Returns the series under which a value of a program is stored, or the reason why the value is left out. The library checks
+ * names and labels too, but a dishonest program signs whatever it likes.
+ */
+export function defineProgramSeries(given: MetricDefinition, service: string): MetricDefinition | string {
+  if (!isStorableName(given.name)) return 'a name is invalid, or reserved for metrics of the machine';
+  // A program's own labels must not pose as the labels of Starling.
+  const own = Object.entries(given.attributes).map(
+    ([key, value]) => [key.replace(/^(?=starling\.)/, 'exported_'), value] as const,
+  );
+  const metric = { ...given, attributes: { ...Object.fromEntries(own), [programLabel]: service } };
+  return errorOfLabels(metric) ?? metric;
 }
 
 export class SeriesNames {
@@ -24,7 +61,7 @@ export class SeriesNames {
   }
 
   /** Returns the series under which a sample is stored, or the reason why the sample is left out. */
-  define(series: PrometheusSeries): MetricDefinition | string {
+  define(series: Pick<PrometheusSeries, 'name' | 'labels' | 'type'>): MetricDefinition | string {
     const { name, labels } = series;
     if (isMachineName(name)) return 'the name is reserved for metrics of the machine';
     const names = [name, ...Object.keys(labels)].join(' ');
@@ -38,13 +75,7 @@ export class SeriesNames {
       // As in Prometheus, the application's own label gets a prefix, so that no application can pose as another service.
       .map(([key, value]) => [/^(?:service$|starling\.)/.test(key) ? `exported_${key}` : key, value] as const);
     const metric = defineMetric({ ...series, labels: this.#mask(pairs) }, 0);
-    if (pairs.length > maxLabels) return `a series of ${name} has more than ${maxLabels} labels`;
-    const hasBadLabel = Object.entries(metric.attributes).some(
-      ([key, value]) => metricError({ ...metric, attributes: { [key]: value } }) !== null,
-    );
-    return hasBadLabel || Buffer.byteLength(metricId(metric)) > maxIdBytes
-      ? `a series of ${name} has invalid or long labels`
-      : metric;
+    return errorOfLabels(metric) ?? metric;
   }
 
   #mask(pairs: readonly (readonly [string, string])[]): MaskedLabels {
