@@ -3,6 +3,7 @@ import { groupBy } from '@starling/contract';
 import { metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../feature/block-storage.ts';
 import { isBucket, type MeasurementGaps, noGaps, type RecordedValue } from '../series.ts';
+import { codeOf, FileSet, retryMs } from './file-set.ts';
 import {
   encodeEntry,
   fileBytes,
@@ -14,15 +15,12 @@ import {
 } from './layout.ts';
 import { Losses } from './losses.ts';
 import { chooseReplaced, endedMinutes, histogramKeyOf, type Occupant, replaceableByBuckets } from './room.ts';
-import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.ts';
+import type { SeriesFile, SlotSeries, Statistic, StepRange } from './series-file.ts';
 import type { Beginning, StepValues } from './step-totals.ts';
 
 export const maxSeries = 2_000;
 export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
 
-/** All files together take at most this share of the room that they and the free space make up. */
-const maxDiskShare = 1 / 3;
-const retryMs = 10 * minuteMs;
 /** A clock before this time has not been set yet, as on a machine without a battery. */
 const earliestTimeMs = Date.UTC(2020, 0, 1);
 /** A series that is measured less often than this keeps its value in the minutes between two measurements. */
@@ -63,10 +61,9 @@ export class SeriesStore {
   readonly losses: Losses;
   /** Returns true for the id of a signed series. Such a series always gets a slot and keeps it, even with the limit 0. */
   isReserved: (id: string) => boolean = () => false;
-  readonly #storage: BlockStorage;
   readonly #hasOnlyReserved: boolean;
-  readonly #maxFiles: number;
-  readonly #files = new Map<number, SeriesFile>();
+  readonly #fileSet: FileSet;
+  readonly #files: ReadonlyMap<number, SeriesFile>;
   readonly #all = new Set<StoredSeries>();
   readonly #byKey = new Map<string, StoredSeries>();
   /** The recorder keeps one object for each series, so most values need no lookup by text. Null marks too long labels. */
@@ -82,7 +79,6 @@ export class SeriesStore {
   #isAddingFile = true;
   /** True from the creation of the first file until the first measurement. */
   #isBeginning = false;
-  #addFileAtMs = 0;
   #minute = 0;
   #recordedAtMs: number | null = null;
   #startedAtMs: number | null = null;
@@ -90,15 +86,15 @@ export class SeriesStore {
   /** The Unix time of the last measurement. */
   #wallMs = 0;
   #refusal: StoreObstacles['refusal'] = null;
-  #openError: string | null = null;
   #saveError: string | null = null;
 
   /** @param limit the number of series, which is rounded up to whole files */
   constructor(storage: BlockStorage, limit: number = maxSeries, losses: Losses = new Losses()) {
     this.losses = losses;
-    this.#storage = storage;
     this.#hasOnlyReserved = limit === 0;
-    this.#maxFiles = Math.max(1, Math.ceil(limit / slotsPerFile));
+    const maxFiles = Math.max(1, Math.ceil(limit / slotsPerFile));
+    this.#fileSet = new FileSet(storage, maxFiles, (file, isFirstOfStore) => this.#onFileAdded(file, isFirstOfStore));
+    this.#files = this.#fileSet.byIndex;
     this.opened = this.#work = this.#openFiles();
   }
 
@@ -119,7 +115,7 @@ export class SeriesStore {
 
   get obstacles(): StoreObstacles {
     const histograms = [...this.#refusedHistograms.values()];
-    return { refusal: this.#refusal, histograms, error: this.#saveError ?? this.#openError };
+    return { refusal: this.#refusal, histograms, error: this.#saveError ?? this.#fileSet.error };
   }
 
   get series(): ReadonlySet<StoredSeries> {
@@ -201,8 +197,8 @@ export class SeriesStore {
     if (lacking <= 0) return 'room';
     const ids = new Set(buckets.map(({ id }) => id));
     const replaceable = replaceableByBuckets(this.#occupants).filter(({ series }) => !ids.has(series.id));
-    const addable = this.#mayAddFile(nowMs) ? (this.#maxFiles - this.#files.size) * slotsPerFile : 0;
-    if (lacking > addable + replaceable.length) return addable === 0 ? this.#refusalWhenFull : 'limit';
+    const addable = this.#fileSet.addableSlots(nowMs);
+    if (lacking > addable + replaceable.length) return addable === 0 ? this.#fileSet.refusal : 'limit';
     if (addable > 0) {
       this.#beginFile(nowMs);
       return 'waiting';
@@ -354,7 +350,7 @@ export class SeriesStore {
 
   #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
     if (this.#isAddingFile) return void this.#waiting.push(recorded);
-    const refusal = this.#refusalWhenFull;
+    const { refusal } = this.#fileSet;
     const isReserved = this.isReserved(recorded.id);
     if (!isReserved && (this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
     if (!fitsEntry(recorded)) {
@@ -363,7 +359,7 @@ export class SeriesStore {
     }
     const admitted = this.#assignFreeSlot(recorded);
     if (admitted !== undefined) return admitted;
-    if (this.#mayAddFile(nowMs)) {
+    if (this.#fileSet.addableSlots(nowMs) > 0) {
       this.#beginFile(nowMs);
       return void this.#waiting.push(recorded);
     }
@@ -376,17 +372,13 @@ export class SeriesStore {
     return this.#refuse(recorded, refusal);
   }
 
-  get #refusalWhenFull(): Refusal {
-    return this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
-  }
-
-  #mayAddFile(nowMs: number): boolean {
-    return this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs;
-  }
-
   #beginFile(nowMs: number): void {
     this.#isAddingFile = true;
-    this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
+    this.#work = this.#work.then(async () => {
+      await this.#fileSet.add(nowMs);
+      this.#isAddingFile = false;
+      this.#admitWaiting(nowMs);
+    });
   }
 
   /** Returns undefined if no slot is free. */
@@ -456,45 +448,14 @@ export class SeriesStore {
   }
 
   async #openFiles(): Promise<void> {
-    for (let index = 0; index < this.#maxFiles; index++) await this.#openFile(index);
-    if (this.#files.size === 0) await this.#addFile(Number.NEGATIVE_INFINITY);
+    await this.#fileSet.open();
     this.#isAddingFile = false;
   }
 
-  async #openFile(index: number): Promise<'opened' | 'absent' | 'unreadable'> {
-    try {
-      const blocks = await this.#storage.open(`series-${index}`, fileBytes);
-      if (blocks === null) return 'absent';
-      const file = new SeriesFile(blocks);
-      await file.load();
-      this.#files.set(index, file);
-      for (const entry of file.slots) if (entry !== undefined) this.#register(file, entry);
-      return 'opened';
-    } catch (error) {
-      this.#openError = `series-${index}: ${codeOf(error)}`;
-      return 'unreadable';
-    }
-  }
-
-  /** Opens a file that could not be read before, or creates a file. */
-  async #addFile(nowMs: number): Promise<void> {
-    const before = this.#files.size;
-    this.#openError = null;
-    for (let index = 0; index < this.#maxFiles && this.#files.size === before; index++) {
-      if (this.#files.has(index) || (await this.#openFile(index)) !== 'absent') continue;
-      await this.#createFile(index).catch((error: unknown) => (this.#openError = codeOf(error)));
-      break;
-    }
-    if (this.#files.size === before) this.#addFileAtMs = nowMs + retryMs;
-    else this.#refusedUntilMs.clear();
-    this.#isAddingFile = false;
-  }
-
-  async #createFile(index: number): Promise<void> {
-    const usedBytes = this.#files.size * fileBytes;
-    if (usedBytes + fileBytes > maxDiskShare * (usedBytes + (await this.#storage.freeBytes()))) return;
-    this.#files.set(index, await SeriesFile.begin(await this.#storage.create(`series-${index}`, fileBytes)));
-    if (index === 0) this.#isBeginning = true;
+  #onFileAdded(file: SeriesFile, isFirstOfStore: boolean): void {
+    for (const entry of file.slots) if (entry !== undefined) this.#register(file, entry);
+    this.#refusedUntilMs.clear();
+    this.#isBeginning ||= isFirstOfStore;
   }
 }
 
@@ -521,9 +482,4 @@ function fitsEntry(recorded: RecordedValue): boolean {
 
 function keyOf(id: string, unit: string): string {
   return `${id} ${unit}`;
-}
-
-/** The message of an error has a path, which the list of gaps must not publish. */
-function codeOf(error: unknown): string {
-  return (error as { readonly code?: string }).code ?? 'an unknown error';
 }
