@@ -89,7 +89,8 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     // The sample is the heartbeat of this member. The program's readers run outside the engine's step.
     sample: () => {
       if (!ownMetrics.hasLiveSources) return takeSample();
-      scheduler.after(0, readAndSample);
+      // A timer would cost the process a further wake-up for each sample.
+      queueMicrotask(() => void readAndSample().catch(onError));
       return [];
     },
     onEvent: (event, now) => {
