@@ -3,10 +3,11 @@
  * `maxOutstandingMessages` at a time. Bundles wait by origin and are dropped once superseded, so a slow peer costs bounded
  * memory and gets fresh records.
  */
-import { kinds } from '../format/bundle.ts';
+import { decodeBundle, kinds } from '../format/bundle.ts';
 import { protocolCapabilities } from '../format/capabilities.ts';
 import { encodeMessage, pushOverheadBytes, relayedBundleOverheadBytes } from '../format/codec.ts';
-import { compressMessage } from '../format/compression.ts';
+import { compressMessage, looksIncompressible } from '../format/compression.ts';
+import { isProgramData } from '../format/events.ts';
 import type { Message, Push, RelayedBundle } from '../format/message.ts';
 import { limits } from '../limits.ts';
 import type { Context } from '../state/context.ts';
@@ -51,8 +52,8 @@ export class Outbox {
     if (config.compression === undefined || message.type !== 'push') return encoded;
     // Leave repairs uncompressed in a large network, which is never idle, because CPU time limits a join there.
     if (message.path !== 'eager' && !isIdle) return encoded;
-    const isLarge = message.bundles.some(({ bytes }) => bytes.length >= limits.minCompressedBundleBytes);
-    if (!isLarge || !capabilities.peerHas(peer, protocolCapabilities.deflate)) return encoded;
+    const mayShrink = message.bundles.some(isWorthCompressing);
+    if (!mayShrink || !capabilities.peerHas(peer, protocolCapabilities.deflate)) return encoded;
     return compressMessage(encoded, config.compression);
   }
 
@@ -193,4 +194,11 @@ export class Outbox {
     }
     return total;
   }
+}
+
+/** Snapshots are compressed already, and so are the events of some programs. Every relay would try again for each peer. */
+function isWorthCompressing({ bytes }: RelayedBundle): boolean {
+  if (bytes.length < limits.minCompressedBundleBytes) return false;
+  const decoded = decodeBundle(bytes);
+  return !(decoded.ok && isProgramData(decoded.value) && looksIncompressible(bytes));
 }

@@ -21,6 +21,16 @@ export function compressMessage(message: Uint8Array, compression: Compression): 
   return compressed.length < message.length && message.length <= maxExpandedBytes(compressed) ? compressed : message;
 }
 
+/** Among 1,024 random bytes, about 251 values occur. Text has fewer than 100. */
+const probe = { bytes: 1_024, randomValues: 240 } as const;
+
+/** Returns true if the bytes are mostly random, encrypted or compressed. DEFLATE would take 20 times as long to find that out. */
+export function looksIncompressible(bytes: Uint8Array): boolean {
+  const isSeen = new Uint8Array(256);
+  for (let i = 0; i < probe.bytes; i++) isSeen[bytes[Math.floor((i * bytes.length) / probe.bytes)] ?? 0] = 1;
+  return isSeen.reduce((sum, one) => sum + one, 0) >= probe.randomValues;
+}
+
 /** Returns the push inside a compressed message, any other message unchanged, and null for invalid bytes. */
 export function expandMessage(message: Uint8Array, compression: Compression | undefined): Uint8Array | null {
   if (message[0] !== compressedCode || compression === undefined) return message;

@@ -1,6 +1,6 @@
-import { randomBytes } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { kinds, limits } from '@starling/gossip';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
 import { encodeCapabilities } from '../../../gossip/src/format/capabilities.ts';
 import { decodeMessage, encodeMessage } from '../../../gossip/src/format/codec.ts';
@@ -51,6 +51,16 @@ it.each([
   ['a record that the peer would refuse to expand', new Uint8Array(12_000), ['deflate']],
 ])('does not compress %s', (_, payload, names) => {
   expect(decodeMessage(publish(payload, names).bytes)?.type).toBe('push');
+});
+
+it.each([
+  ['text', list, 1],
+  ['random bytes', hash('shake256', '', { outputLength: 3_000, outputEncoding: 'buffer' }), 0],
+])('calls DEFLATE for events with %s only if that is promising', (_, value, calls) => {
+  const { rig } = connect(['deflate']);
+  using deflate = vi.spyOn(compression, 'deflate');
+  rig.feed({ type: 'events-submitted', events: [{ topic: 'keys', value }] });
+  expect([rig.sent.length, deflate.mock.calls.length]).toEqual([1, calls]);
 });
 
 it('leaves a message as it is if it would not get shorter', () => {
