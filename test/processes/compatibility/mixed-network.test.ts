@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { RevocationsResponse } from '@starling/contract';
+import type { RevocationsResponse, TraceResponse } from '@starling/contract';
 import type { ChecksResponse, MonitorNodesResponse, MonitorSnapshotMessage } from '@starling/monitor/api';
 import { revocationsKind } from '@starling/telemetry/kinds';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -102,6 +102,13 @@ describe.skipIf(skipReason !== '')(`${lastRelease} ("last") beside today's ("new
       conditions: [{ severity: 'warning', text: 'Queue a is full' }],
     });
     await expectRecordedHour((path) => node(`${viewer}-1`).get(path), `${other}-1`);
+  });
+
+  it.each(['new-1', 'last-1'])('%s gets a trace with the reports of both versions', async (reader) => {
+    const traced = async () => (await node(reader).get<TraceResponse>('/v1/trace?origin=new-2'))?.trace;
+    const earlier = await traced();
+    const nextTrace = async () => ((await traced())?.id === earlier?.id ? null : traced());
+    await expect.poll(nextTrace, poll).toMatchObject({ arrivals: [{}, {}], unreported: [] });
   });
 
   it.each(directions)('the %s gateway streams the view of %s nodes', async (gateway, target) => {
