@@ -50,3 +50,10 @@ describe('toLabels', () => {
 it('formatLabels escapes values', () => {
   expect(formatLabels({ a: 'x"} 1\nevil{y="\\', b: '' })).toBe('a="x\\"} 1\\nevil{y=\\"\\\\",b=""');
 });
+
+it('labels that Prometheus accepts are not built again', () => {
+  const labels = { route: '/checkout', le: '0.5' };
+  expect(toLabels(labels, ['node'])).toBe(labels);
+  for (const key of ['node', '__name__', '1st', 'a.b', ''])
+    expect(Object.keys(toLabels({ [key]: 'x' }, ['node']))).not.toContain(key);
+});

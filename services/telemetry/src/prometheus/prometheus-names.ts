@@ -35,6 +35,7 @@ const unitWords: Readonly<Record<string, string>> = {
   Hz: 'hertz',
   '%': 'percent',
 };
+const plainLabel = /^(?!__|\d)\w+$/;
 const perWords: Readonly<Record<string, string>> = { s: 'second', min: 'minute', h: 'hour', d: 'day' };
 
 /**
@@ -79,6 +80,8 @@ function wordOf(words: Readonly<Record<string, string>>, unit: string): string {
  * such a label.
  */
 export function toLabels(attributes: Labels, reserved: readonly string[]): Labels {
+  // A scrape translates the labels of every series, and nearly all of them need no change.
+  if (Object.keys(attributes).every((key) => plainLabel.test(key) && !reserved.includes(key))) return attributes;
   const labels = new Map<string, string>();
   for (const [key, value] of Object.entries(attributes)) {
     // Prometheus reserves the labels that begin with two underscores.
@@ -93,8 +96,8 @@ export function toLabels(attributes: Labels, reserved: readonly string[]): Label
 
 /** `a="1",b="2"`, with values escaped. */
 export function formatLabels(labels: Labels): string {
-  return Object.entries(labels)
-    .map(([label, value]) => `${label}="${escape(value)}"`)
+  return Object.keys(labels)
+    .map((label) => `${label}="${escape(labels[label] as string)}"`)
     .join(',');
 }
 
@@ -104,5 +107,6 @@ export function header(name: string, type: string, help: string): string {
 }
 
 function escape(text: string): string {
+  if (!/[\\"\n]/.test(text)) return text;
   return text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
 }
