@@ -8,8 +8,10 @@ import { expect, it } from 'vitest';
 import { root, textOf } from './pages.ts';
 
 const text = textOf('docs/PROTOCOL.md').replaceAll(/\| +/g, '| ');
-const paragraphs = [text, textOf('docs/MONITOR-RECORDS.md')].flatMap((page) => page.split('\n\n'));
-const clauses = paragraphs.flatMap((paragraph) => /^\d+\.\d+(?= )/.exec(paragraph) ?? []);
+const paragraphs = text.split('\n\n');
+const protocolClauses = paragraphs.flatMap((paragraph) => /^\d+\.\d+(?= )/.exec(paragraph) ?? []);
+const recordClauses = textOf('spec/records.md').match(/(?<=^## )\d+\.\d+/gm) ?? [];
+const clauses = [...protocolClauses, ...recordClauses.filter((clause) => !protocolClauses.includes(clause))];
 const sections = [...text.matchAll(/^## (\d+) /gm)].map(([, section]) => section as string);
 /** The numbered rules and checks within clauses, as 7.5.1. */
 function* rules(): Generator<string> {
@@ -78,7 +80,7 @@ function* citations(path: string): Generator<string> {
 
 it('has every cited clause', () => {
   const known = new Set([...rules(), ...clauses, ...sections]);
-  const cited = ['services', 'ui', 'charts', 'k8s', 'test', 'docs']
+  const cited = ['services', 'ui', 'charts', 'k8s', 'test', 'docs', 'spec']
     .flatMap((folder) => [...sources(join(root, folder))])
     .flatMap((path) => [...citations(path)].map((clause) => ({ path: path.slice(root.length + 1), clause })));
   expect(cited.filter(({ clause }) => !known.has(clause))).toEqual([]);

@@ -10,7 +10,7 @@ import { messagesText } from './messages.ts';
 import { alertRules, chartCauses, dashboards } from './monitoring.ts';
 import { noMessagePage } from './no-message.ts';
 import { protocolLimitsPage } from './protocol-limits.ts';
-import { recordKindsPage, recordLayoutsPage } from './record-kinds.ts';
+import { recordsPage } from './record-kinds.ts';
 import { alerts, metricsPage, rulesPage, settingsPage } from './tables.ts';
 
 const folder = join(import.meta.dirname, '..', '..', 'docs');
@@ -26,8 +26,7 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/messages.txt', messagesText],
   ['reference/http-api.md', httpApiPage],
   ['reference/protocol-limits.md', protocolLimitsPage],
-  ['reference/record-kinds.md', recordKindsPage],
-  ['reference/record-layouts.md', recordLayoutsPage],
+  ['../spec/records.md', recordsPage],
   ['monitoring/alerts.yaml', alertRules],
   ['../charts/starling/causes.yaml', chartCauses],
   ['../charts/starling/dashboards/starling.json', dashboards.fleet],

@@ -1,4 +1,11 @@
-/** payloads.json (docs/MONITOR-RECORDS.md 12.6), and the codec of each kind. */
+/**
+ * payloads.json and the codec of each kind.
+ *
+ * @clause 12.6 payloads.json
+ * The file has an array of `{ name, kind, payload, value }`, with the examples of every kind in
+ * `services/monitor/src/record-kinds.ts`. A decoder must turn `payload` into `value`, also with further bytes after it
+ * (4.13).
+ */
 import type { RecordKind } from '@starling/telemetry/records';
 import { recordKinds } from '@starling/monitor/record-kinds';
 import * as format from '@starling/gossip/format';

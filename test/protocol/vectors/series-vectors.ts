@@ -1,4 +1,8 @@
-/** series.json (docs/MONITOR-RECORDS.md 12.7). */
+/**
+ * @clause 12.7 series.json
+ * The file has `codes`, an array of `{ value, code, decoded }`, and `payloads`, an array of `{ name, bytes, value }`
+ * (7.12). The questions and the answer in `messages.json` have valid signatures for the cluster `vectors`.
+ */
 import type { Coverage } from '../../../services/telemetry/src/past/query/coverage.ts';
 import { hashOfName } from '../../../services/telemetry/src/past/query/lines.ts';
 import {

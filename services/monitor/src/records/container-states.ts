@@ -18,7 +18,7 @@ export interface ContainerFault {
   readonly isServer: boolean;
   /** False while the trouble may be harmless. The trouble is then shown only if it explains another finding. */
   readonly isConfirmed: boolean;
-  /** A Unix time by the node's clock. */
+  /** The start of the trouble, as a Unix time by the node's clock. */
   readonly sinceMs: number;
 }
 
@@ -39,6 +39,11 @@ export interface ContainerStates {
 
 const maxContainerFaults = 32;
 
+/**
+ * @clause 4.26
+ * The containers of Docker and Podman are units whose name begins with `container `.
+ * @see accesses, troubles, ContainerFault, ContainerAbsence
+ */
 export const containerStatesKind: RecordKind<ContainerStates> = {
   name: 'container-states',
   number: kindNumbers['container-states'],

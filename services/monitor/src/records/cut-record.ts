@@ -14,15 +14,17 @@ export type LineState = (typeof lineStates)[number];
 export interface UnheardFault {
   /** The id of the finding's node; empty for a finding about a shared subject, such as a workload. */
   readonly node: string;
+  /** The id of the finding. */
   readonly id: string;
   readonly cause: string;
   readonly name: string;
   readonly text: string;
-  /** The parts of the finding's statement in the past tense. The subject is empty if the finding has no statement. */
+  /** With `predicate`, the finding's statement in the past tense. Empty if the finding has no statement. */
   readonly subject: string;
   readonly predicate: string;
   /** Unix time by the clock of the reporter. */
   readonly startMs: number;
+  /** A duration in milliseconds, although it is encoded like a time. */
   readonly durationMs: number;
   /** The number of earlier messages about the finding. A higher count shows that a sender has announced the fault. */
   readonly messageCount: number;
@@ -49,6 +51,19 @@ const faultField = field.object<UnheardFault>({
   messageCount: field.integer(),
 });
 
+/**
+ * @clause 4.10
+ * A sender that has lost all other places tests its line every 30 s, by a connection to each receiver that has no
+ * private address. The line counts as down for 80 s after a failed test. A node without a test of its own follows the
+ * majority of its side.
+ *
+ * A fault is a critical problem of at least 30 s that began while the origin heard no sender, and has ended without a
+ * notification. Unless `messageCount` has risen, a sender announces a fault of the origin's own machine, of a check
+ * that selects only the origin, or of a shared subject that two origins list. The origin lists a fault from 10 s after
+ * it has heard a sender again, for at most an hour. It drops the fault when a silence mutes the fault, or
+ * `messageCount` has risen.
+ * @see lineStates, UnheardFault, CutReport
+ */
 export const cutKind: RecordKind<CutReport> = {
   name: 'cut',
   number: kindNumbers.cut,

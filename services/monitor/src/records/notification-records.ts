@@ -43,6 +43,36 @@ export function decodeNotifications(payload: Uint8Array): readonly Notified[] | 
   return reader.failed ? null : notified;
 }
 
+/**
+ * @clause 4.10
+ * A node that can tell people of problems, by a webhook for example, publishes what they have been told, by any node as
+ * far as it knows:
+ *
+ *     notifications = varint count (0 to 256) | count x ( bytes[8] key | varint number )          keys strictly increase
+ *
+ * `key` stands for one problem of one node: the first 8 bytes of SHA-256 over the node id as text, a zero byte and the
+ * id of the problem. A condition (4.8) that has become critical is another problem: another zero byte and `critical`
+ * follow its id. `number` counts the messages about it and is at least 1: odd when people were told that it began, even
+ * when they were told that it is over. Of several numbers for one key, the largest is valid. 8.11 says who sends.
+ *
+ * The node id is empty for a problem that is not about one node. Other words can take the place of `critical` in a key.
+ * With each word, the number of the key behaves as follows:
+ *
+ * - `unsilenced`: counts the messages that a silence has ended, and becomes even when a silence begins.
+ * - `affected`: is odd while people know the problem only as a victim in the message about its cause.
+ * - `mild`: is odd while people know a symptom only in a form that is no outage.
+ * - `lasting`: is odd once a flapping problem was announced as lasting.
+ * - `muted`: is odd while a mute has closed the problem's alerts at pagers.
+ * - `repeated`: grows by two with each other update.
+ * - `not NAME`: is odd while the routes have left out the receiver NAME.
+ * - `reminded NAME`: grows by two with each reminder to the receiver NAME.
+ * - `acknowledged TIME`: is odd once that acknowledgement was announced.
+ * - `acknowledged`: is odd until a message says that the acknowledgement has ended.
+ * - `added SINK N`: is odd once a new destination has got occurrence N.
+ * - `under CAUSE N`: is odd once a message has listed occurrence N under another cause.
+ *
+ * CAUSE is that cause's node id, a zero byte and its id.
+ */
 export const notificationsKind: RecordKind<readonly Notified[]> = {
   name: 'notifications',
   number: kindNumbers.notifications,
@@ -69,7 +99,7 @@ export const notificationsKind: RecordKind<readonly Notified[]> = {
 export interface SenderState {
   /** Whether this node's calls to the dead man's switch succeed; `none` if it has no heartbeat address. */
   readonly heartbeat: (typeof heartbeatStates)[number];
-  /** The kinds of findings about which this node is sending a notification right now, so that other nodes wait. */
+  /** The causes that the node claims (8.11), because it is sending a notification about them. Other nodes then wait. */
   readonly sending: readonly string[];
 }
 
@@ -82,6 +112,10 @@ const causesField = field.mapped<readonly string[], readonly string[]>(
   (causes) => causes,
 );
 
+/**
+ * @clause 4.10
+ * @see SenderState
+ */
 export const senderKind: RecordKind<SenderState> = {
   name: 'sender',
   number: kindNumbers.sender,
@@ -98,7 +132,11 @@ const maxReceiverNameBytes = 24;
 export const maxReceivers = 8;
 export const receiverNamePattern = /^[a-z][a-z0-9_-]{0,23}$/;
 
-/** The names by which the routes of the policy address a sender's receivers. */
+/**
+ * The names by which the routes of the policy address a sender's receivers.
+ *
+ * @clause 4.10
+ */
 export const receiversKind: RecordKind<readonly string[]> = {
   name: 'receivers',
   number: kindNumbers.receivers,

@@ -47,8 +47,9 @@ const riseStates = ['open', 'ended', 'accepted'] as const;
 export interface Rise extends Omit<Alarm, 'sign' | 'isCritical'> {
   readonly sign: RiseSign;
   readonly state: (typeof riseStates)[number];
-  /** Unix times by the node's clock: the start of the usual answers, and the end of the last bad step. */
+  /** The start of the usual answers, as a Unix time by the node's clock. */
   readonly calmSinceMs: number;
+  /** The end of the last bad step, as a Unix time by the node's clock. */
   readonly untilMs: number;
 }
 
@@ -69,13 +70,14 @@ export interface CountedRequests {
   /** The number of requests whose duration is known. */
   readonly timed: number;
   readonly slow: number;
+  /** The mean duration of the requests. */
   readonly meanMs: number;
   /** The duration from which an answer is slow. It is 0 if the router tells only a mean, or no duration at all. */
   readonly slowAfterMs: number;
   /** The usual share of each kind of bad answer. */
   readonly usual: Readonly<Record<Sign, number>>;
   readonly alarm: Alarm | null;
-  /** The latest span of Unix time before an alarm in which visitors got their usual answers. */
+  /** With `servedUntilMs`, the latest span of Unix time before an alarm in which the counter's state was `usual`. */
   readonly servedSinceMs?: number;
   readonly servedUntilMs?: number;
   /** The Unix time at which the last bad step of an open or just ended alarm has ended. The alarm's counts end there too. */
@@ -158,6 +160,17 @@ const countersField = field.extendedList<CountedRequests, AddedField>(
   ['rise', 'usualOfRises', 'isOfRouter'],
 );
 
+/**
+ * @clause 4.22
+ * On the wire, the shares in `usual` and `usualOfRises` are in ten-thousandths. `harmUntilMs` stays for 30 minutes
+ * after the alarm. A rise is no alarm, and stays for 30 minutes after its end. The `sinceMs` of a rise is the end of
+ * its first bad step.
+ *
+ * Alarms with the same name are one finding. That finding is resolved only if its origins still count, or if another
+ * origin has the state `usual` for the name. Open rises with the same name are one finding, which alerts only after a
+ * change (4.19) on the path of its sites.
+ * @see RequestCounts, CountedRequests, states, signs, Alarm, riseSigns, Rise
+ */
 export const requestCountsKind: RecordKind<RequestCounts> = {
   name: 'request-counts',
   number: kindNumbers['request-counts'],

@@ -37,6 +37,7 @@ export interface ShortClient {
 export interface Match {
   readonly client: NodeTag;
   readonly port: number;
+  /** The first client port of the hint (kind 42), or 0. */
   readonly clientPort: number;
 }
 
@@ -71,7 +72,7 @@ export interface ServedPorts {
   readonly stalls: readonly Stall[];
   /** The ports that hung, and have not been seen to serve a client since. */
   readonly untested: readonly number[];
-  /** The hangs that have ended in the last minutes. */
+  /** The hangs that have ended in the last three minutes. */
   readonly recoveries: readonly Recovery[];
 }
 
@@ -92,6 +93,11 @@ export const tagField: Field<NodeTag> = field.hex(tagBytes);
 
 export const portField = field.integer(65_535);
 
+/**
+ * @clause 4.24
+ * `client` is a client's tag, as in kind 42.
+ * @see ServedPorts, ServedPort, portStates, ShortClient, Match, Stall, Recovery
+ */
 export const servedPortsKind: RecordKind<ServedPorts> = {
   name: 'served-ports',
   number: kindNumbers['served-ports'],

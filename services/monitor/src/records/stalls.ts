@@ -49,6 +49,10 @@ const patience = {
 
 const stallField = field.object<Stall>({ atMs: field.time, durationMs: field.integer(stallLimits.maxMs) });
 
+/**
+ * @clause 4.18
+ * @see Stall
+ */
 export const stallsKind: RecordKind<readonly Stall[]> = {
   name: 'stalls',
   number: kindNumbers.stalls,
@@ -77,6 +81,13 @@ export const listeningLimits = {
 
 const listeningField = field.object<ListeningPeer>({ node: field.text(64), atMs: field.time });
 
+/**
+ * @clause 4.18
+ * The record lists, by node id, former peers whose gossip port accepted a TCP connection (2.8) at `atMs`. The origin
+ * probes when it loses a peer, and after each own stall while that peer is silent. For 25 s, no sender announces the
+ * absence of such a node, unless the node has been silent for 120 s. For a sender with three recent stalls, these times
+ * are 75 s and 5 minutes.
+ */
 export const listeningPeersKind: RecordKind<readonly ListeningPeer[]> = {
   name: 'listening-peers',
   number: kindNumbers['listening-peers'],

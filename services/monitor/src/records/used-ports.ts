@@ -15,7 +15,10 @@ export type UseState = (typeof useStates)[number];
 
 /** The edges from the programs of one machine to one port. */
 export interface Use {
-  /** Null for servers outside the network. All such servers with the same port are one entry. */
+  /**
+   * The server's tag. All servers outside the network with the same port are one entry, in which this field is null,
+   * and zero on the wire.
+   */
   readonly server: NodeTag | null;
   readonly port: number;
   /** The systemd units that use the port. Empty if the kernel has named none. */
@@ -91,6 +94,12 @@ const working = {
   awaitsServer: false,
 } as const;
 
+/**
+ * @clause 4.24
+ * The kinds 42 and 43 carry the learned edges. They name a node by its _tag_, the first 6 bytes of its id, and must
+ * contain no address and no hash of an address.
+ * @see Dependencies, Use, useStates, Hint
+ */
 export const dependenciesKind: RecordKind<Dependencies> = {
   name: 'dependencies',
   number: kindNumbers.dependencies,

@@ -33,9 +33,9 @@ export interface BlindSpot {
   readonly reason: string;
   /** A name of the table `gapReasons`. Stored bundles up to 0.6.0 lack this field and the following fields. */
   readonly reasonName?: string;
-  /** A Unix time by the node's clock. */
+  /** The start of the blind spot, as a Unix time by the node's clock. */
   readonly sinceMs?: number;
-  /** True if the subject was watched before, and has not been watched for `lossDelayMs`. */
+  /** True if the subject was watched before, and has not been watched for five minutes (`lossDelayMs`). */
   readonly isLost?: boolean;
 }
 
@@ -48,6 +48,10 @@ const unconfirmedMs = 10 * 60_000;
 const maxBlindSpots = 12;
 const maxWatchedSources = 512;
 
+/**
+ * @clause 4.25
+ * @see BlindSpot
+ */
 export const blindSpotsKind: RecordKind<readonly BlindSpot[]> = {
   name: 'blind-spots',
   number: 17,

@@ -100,6 +100,20 @@ export function decodeConditions(payload: Uint8Array): readonly Condition[] | nu
   return !reader.failed && isUnique ? conditions : null;
 }
 
+/**
+ * @clause 4.8
+ * The record replaces the previous record:
+ *
+ *     conditions = u8 count (0 to 16) | count x condition
+ *     condition  = text id | u8 severity | varint since | text metric | float64 value | float64 threshold | text text
+ *
+ * `severity` is 0 for a warning and 1 for a critical condition; a higher one is read as critical. `since` is in
+ * milliseconds since 1970, by the clock of the origin. `metric` is the identity of the metric that was judged, as text
+ * (`name{key="value"}`), `value` what was compared with `threshold`, and `text` a sentence for people, without the name
+ * of the node. Ids are unique. `id` and `text` have 1 to 192 bytes, `metric` at most 256; none has control characters,
+ * and both numbers are finite. An origin with more than 16 conditions sends 15, and one with the id `more-conditions`
+ * whose `value` counts the others.
+ */
 export const conditionsKind: RecordKind<readonly Condition[]> = {
   name: 'conditions',
   number: 6,

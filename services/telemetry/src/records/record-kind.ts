@@ -24,7 +24,7 @@ export interface Shrinking<Value> {
   keep(value: Value, count: number, maxBytes: number): Value;
 }
 
-/** Describes the bytes of a field for the manual: a type, and then the named parts of that type in their order. */
+/** Describes the bytes of a field for spec/records.md: a type, and then the named parts of that type in their order. */
 export interface Layout {
   readonly type: string;
   readonly parts?: readonly (readonly [name: string, layout: Layout])[];
@@ -47,7 +47,7 @@ export interface RecordKind<Value = unknown> {
   readonly number: number;
   /** How the engine treats the record. Without a role, the record is an ordinary `report`. */
   readonly role?: KindRole;
-  /** A one-sentence description of the record type, for the generated reference page. */
+  /** A one-sentence description of the record type, for spec/records.md. */
   readonly summary: string;
   /** The largest payload that a node publishes or accepts. A kind that shrinks is cut to this size. */
   readonly maxBytes: number;
@@ -75,7 +75,7 @@ export interface RecordKind<Value = unknown> {
    * @param previous the record that the value replaces, if the reader still has that record
    */
   showsFault?(value: Value, previous?: Value): boolean;
-  /** A kind has a layout if fields.ts declares its payload. The manual has the other layouts as text. */
+  /** A kind has a layout if fields.ts declares its payload. The comment of any other kind has its layout as text. */
   layout?(): Layout;
   encode(value: Value): Uint8Array;
   /** Returns null for invalid bytes, and never throws. Ignores bytes after the last known field (PROTOCOL 4.13). */

@@ -20,6 +20,12 @@ const maxTimeMs = 8e15;
 /**
  * The record of a node's restarts, oldest first and including the current start. The list is empty in the node's first
  * run.
+ *
+ * @clause 4.18
+ *     restarts = varint count | count x ( varint time | varint flags (1 after a crash, 2 after a boot) )
+ *
+ * The oldest restart comes first, and a reader keeps the last 16. `time` is in milliseconds since 1970, by the origin's
+ * clock.
  */
 export const restartsKind: RecordKind<readonly Restart[]> = {
   name: 'restarts',

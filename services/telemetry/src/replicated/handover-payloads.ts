@@ -1,4 +1,29 @@
-/** The payloads with which a node fetches a peer's copy of a state, page by page (PROTOCOL 7.13). */
+/**
+ * The payloads with which a node fetches a peer's copy of a state, page by page (PROTOCOL 7.13).
+ *
+ * @clause 7.13 Fetching a state
+ * Every node derives the past of sites and workloads from the records that it sees. A node that is new or was away
+ * fetches that past from its peers:
+ *
+ *     question  = u8 type (3) | text name of a state (at most 64 bytes) | varint page (0 to 15)
+ *     answer    = u8 status (as in 7.12) | for 0: u8 settled | u8 count of pages (1 to 16) | at most 32,000 bytes
+ *
+ * The pages together are the JSON of the state, compressed as in RFC 1950. A node asks up to 6 peers 2 s, 22 s and 142
+ * s after it has gone from no peer to one, each with a question of its own, which no peer relays (7.9). It takes up to
+ * 3 copies, and only settled copies if there is one. A copy is _settled_ unless its node is in its first run, and has
+ * neither taken a settled copy nor asked three times. The node adopts an entry that two copies have, or the only copy.
+ * The name of a state that belongs to one Kubernetes cluster ends with a space and that cluster's scope.
+ *
+ * A node also asks after a stall of 30 s. After a restart or such a stall, it evaluates nothing until its first
+ * question about the state `incidents` has ended, for at most 15 s, and only until it finds itself cut off. One copy of
+ * that state suffices for the end of a known incident, and for a time in which the node and its other peers were away.
+ * The state `recent-values` takes the median of the copies.
+ *
+ * For the uptimes and the timelines of sites, a node takes up to 6 copies. It also asks for these two states 2 s, 22 s
+ * and 142 s after a failed member has returned with the same incarnation. One copy then fills only time in which the
+ * node knew the site, and which nobody else has observed. Observed time changes only if two copies agree, or the only
+ * copy in a network of two nodes (`services/monitor/src/traffic/checks/slot-merge.ts`).
+ */
 import { deflateSync, inflateSync } from 'node:zlib';
 import { codecOf, field } from '../records/fields.ts';
 

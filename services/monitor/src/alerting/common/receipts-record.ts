@@ -121,6 +121,40 @@ function newestWithin<Item>(list: Field<readonly Item[]>, maxBytes: number): Fie
   };
 }
 
+/**
+ * @clause 4.10
+ * A sender publishes the record in the bundle that raises the numbers, after each delivery and after each failed
+ * attempt.
+ *
+ * The `name` of a destination is a receiver's name, a space and its host. SINK is `NAME=TYPE` if `isNamed` is set, and
+ * otherwise the destination's `name`.
+ *
+ * The `key` of a receipt has `to SINK` in the place of `critical`. The sender that first delivers a message writes a
+ * receipt for each destination of any sender that gets the message. `serial` is one more than the last known serial,
+ * and at least 64 times the number of the problem after that message. Of several receipts for one key, the largest
+ * `serial` is valid, and of equal serials the receipt with `isTaken`. `isUpdate` is false if the destination has taken
+ * no alert about that `occurrence`; the end of the occurrence is then sent as `missed`. A reminder or an
+ * acknowledgement does not replace a receipt of other news that is not yet taken.
+ *
+ * The nth item of `checksums` is the first byte of SHA-256 over the address of the nth destination, without its user
+ * name and password. A _server_ is a destination's `name` without a final ` #N`. If a sender has equal bytes for one
+ * server, each of these bytes is raised modulo 256 to the next unused value, in the sort order of the addresses. New
+ * receipts have `CHECKSUM@SERVER` as SINK if the server's unnamed destinations, across all senders, have several
+ * checksums and none lacks a checksum. A reader takes the valid receipt of both forms.
+ *
+ * For `heardAtMs`, the delivering sender takes the time of the majority (4.15), raised above the `heardAtMs` that it
+ * knows. `heardAtMs` and `isOpen` are merged apart from the rest of the receipt: the largest `heardAtMs` is valid, and
+ * of equal times the pair with `isOpen`. If the valid receipt is taken, and its `status` contradicts `isOpen`, messages
+ * have crossed in a partition. Every node then raises `serial` by one, clears `isTaken`, and sets `isUpdate` to
+ * `isOpen`.
+ *
+ * `receipts` has at most 9,500 bytes, and `endedProblems` at most 2,600. `endedProblems` describes the latest problems
+ * whose end some destination has not taken, so that a sender that has never seen such a problem can deliver its end. If
+ * no destination has taken the end, the problem's number is `2 x occurrence - 1`, and that sender announces the end in
+ * its turn. An item with the `note` `open` describes an open alert about its first sender's own machine. That alert
+ * ends as `removed` when that node retires.
+ * @see PublishedSink, Receipt, EndedProblem, ReceiptsRecord
+ */
 export const receiptsKind: RecordKind<ReceiptsRecord> = {
   name: 'receipts',
   number: kindNumbers.receipts,

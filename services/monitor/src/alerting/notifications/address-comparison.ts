@@ -4,6 +4,19 @@
  * This is a private equality test by Diffie-Hellman. Each sender hashes its address to a point of P-256, and multiplies
  * that point by a new secret. Each then multiplies the other's point by its own secret too. Both products are equal only
  * if the addresses are equal. Without one of the secrets, nobody can test a guessed address against these messages.
+ *
+ * @clause 4.10 Comparison of addresses
+ * The types of questions (7.12) from 128 on belong to plug-ins. With type 128, two senders learn whether their
+ * addresses are equal, and nothing else:
+ *
+ *     question  = u8 type (128) | text name of a destination of the asked sender (at most 128 bytes) | 32 bytes a * H(A)
+ *     answer    = u8 status (as in 7.12) | for 0: 32 bytes b * H(B) | 32 bytes b * a * H(A)
+ *
+ * Each value is the x coordinate of a point of P-256. `A` and `B` are the two addresses without their logins, and `a`
+ * and `b` are new secrets of the two senders. `H(A)` is the first SHA-256 over the text "starling address N A", for N
+ * from 0, that is the x coordinate of a point. The addresses are equal if `a * b * H(B)` is the last value. A sender
+ * answers only a member whose receipts have a destination on the same server, and only about an unnamed destination.
+ * Each member gets 32 answers at once, and then one per minute.
  */
 import { createECDH, createHash, type ECDH } from 'node:crypto';
 import { codecOf, field } from '@starling/telemetry/records';

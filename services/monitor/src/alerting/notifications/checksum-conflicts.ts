@@ -7,6 +7,14 @@
  * checksum, which senders of release 0.10.0 understand too.
  *
  * When in doubt, the addresses count as different, because a repeated message does less harm than a lost message.
+ *
+ * @clause 4.10 Conflicts of checksums
+ * A sender compares each unnamed address with the destination of the same server and checksum that the sender with the
+ * next lower id has. If the addresses differ, it raises its checksum modulo 256 to the next value that none of its own
+ * destinations has, and compares again. It skips an absent sender that it has not compared with, and up to two senders
+ * that do not understand the question. If it skips all senders of a checksum that it has left, it does not return to
+ * that checksum. The address of a running sender that has left five questions unanswered counts as different until an
+ * answer.
  */
 import type { NodeStatus } from '@starling/contract';
 import { BoundedMap, type EngineEvent, type NodeId, type QuestionId, TokenBucket } from '@starling/gossip';

@@ -4,6 +4,12 @@
  * For example, the chat takes "shop is down" while the pager fails. The sender publishes that the pager is owed the
  * message, and keeps trying. Every other sender with that pager queues a copy, and these senders take turns. When one of
  * them succeeds, it publishes the receipt, and the others drop their copies.
+ *
+ * @clause 8.11 Owed messages
+ * A message that one destination has taken stays owed to each destination whose receipt (4.10) is not taken. The sender
+ * of the message continues at once. The other senders of that destination take their usual turns, from 5 s after they
+ * have learned of the receipt and 10 s after the last delivery that they have seen. Their cause is `to ` and the first
+ * 8 hexadecimal digits of SHA-256 over SINK (4.10).
  */
 import { createHash } from 'node:crypto';
 import type { NodeId, Now } from '@starling/gossip';

@@ -24,6 +24,10 @@ export const noLosses: Losses = { senders: [], receivers: [] };
 const losses = (maxNameBytes: number) =>
   field.list(field.object<Loss>({ name: field.text(maxNameBytes), sinceMs: field.time }), maxLosses);
 
+/**
+ * @clause 4.10
+ * @see Loss, Losses
+ */
 export const lostSendersKind: RecordKind<Losses> = {
   name: 'lost-senders',
   number: kindNumbers['lost-senders'],

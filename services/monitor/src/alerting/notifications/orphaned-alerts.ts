@@ -8,6 +8,11 @@
  *
  * For example, web-1 sends "shop is down" and dies. The shop recovers, and the owner replaces web-1 by web-4. web-4 then sends
  * "Resolved: shop works again".
+ *
+ * @clause 7.13 Open alerts
+ * The state `open-alerts.json` has the odd numbers (4.10) that a node without receivers knew when no sender last ran,
+ * until five minutes after that time. A sender takes the numbers of any one copy, and continues the problems that its
+ * incident log has for them.
  */
 import { minuteMs } from '@starling/contract';
 import { type EngineEvent, toHex } from '@starling/gossip';

@@ -12,7 +12,17 @@ export interface PageAddress {
 export const pageAddressLimits = { retired: 16, textBytes: 200 } as const;
 export const pageEntryKey = 'page';
 
-/** A node whose records are full does not repeat the address, and another node then does. */
+/**
+ * A node whose records are full does not repeat the address, and another node then does.
+ *
+ * @clause 6.13
+ * The record carries one replicated entry with the key `page`, under the rules of 6.12. Each text is an `http` or
+ * `https` URL of at most 200 bytes:
+ *
+ *     value = text address | varint count (at most 16), count x text retired address
+ *
+ * A node links its messages to this address, unless its settings name an address that is not retired.
+ */
 export const pageKind: ReplicatedKind = replicatedKind({
   name: 'page',
   number: kindNumbers.page,

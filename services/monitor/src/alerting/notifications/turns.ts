@@ -1,6 +1,32 @@
 /**
  * Several nodes can send the same notification, so they take turns. This file decides their order for each kind of
  * finding, and how long a node waits for another (PROTOCOL 8.11).
+ *
+ * @clause 8.11 Claims and turns
+ * Among the members alive that publish notifications (4.10), the problems of one cause are sent by the node with the
+ * lowest SHA-256 over the cause, a zero byte and its node id as text. While other members are suspect, each sender
+ * waits up to 10 s before it announces failed members, so that one message names them all. Only a node itself knows
+ * that it is cut off, so it sends that at once. If no record shows within 5 s that people were notified, the next
+ * sender sends, and so on. People count as notified when the first receiver has taken the message.
+ *
+ * From 1 s before the request until a receiver has taken the message, the sender _claims_ the cause in its sender
+ * record. Of two senders that claim a cause, the later in the order withdraws. While the records of other senders
+ * arrive late, every sender but the first claims earlier by twice that delay, at most by 30 s. The other senders wait
+ * for a claim, at most 90 s; 2.5 s after it, the turns continue with the next sender. The claim of a suspect or failed
+ * sender holds until that sender has been silent for 45 s. A sender that has stalled repeats its wait of 1 s. For five
+ * minutes after a stall of a sender (kind 83), that sender and the later senders wait longer by twice the longest such
+ * stall, at most by 40 s in all. In these five minutes, the stalled sender keeps its place in the order during 120 s of
+ * silence.
+ *
+ * So a message is never lost while one sender lives. A message is sent twice only
+ *
+ * - if a sender dies or stalls for 45 s before its record spreads;
+ * - on both sides of a partition;
+ * - if two claims cross, and take half a second longer to spread than recent records did.
+ *
+ * A critical problem of at least 30 s that has ended without a notification while a sender stalled is announced
+ * afterwards, which raises its number by two. The word `incident` takes the place of every cause except `cut-off`, and
+ * victims are announced with their cause.
  */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '@starling/gossip';

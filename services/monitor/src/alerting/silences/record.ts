@@ -9,6 +9,27 @@ export const maxSilenceMs = 7 * 86_400_000;
 
 const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
 
+/**
+ * @clause 4.15
+ * Silences are replicated entries, with a longest lifetime of 7 days. A member may sign them, and so may a key whose
+ * entries two members publish. The expiry is the end of the silence; an unknown first byte, such as 0, cancels it:
+ *
+ *     value = u8 1 | text node | text label | text rule | text reason | text name of the signer      each at most 256 bytes
+ *             [ text name of the client | bytes[16] key id of the client [ u8 source | text name of the person ] ]
+ *
+ * The client is the certificate that asked the signer for the silence. The silence mutes nothing if that key is
+ * revoked. The source of the person's name is 0 (a browser), 1 (a command) or 2 (a proxy that the gateway trusts). A
+ * silence that begins later has `u8 2 | varint start` in place of the first byte. An acknowledgement has the key `ack-`
+ * and 16 hexadecimal digits of SHA-256 over the key of the incident's cause:
+ *
+ *     value = u8 3 | u8 is critical | varint time | text comment | text name of the signer | [ client, as above ]
+ *
+ * For silences and acknowledgements, and for maintenance windows, a node uses the time of the majority. If more than
+ * half of all alive members have clocks that are at least 60 s behind its own, or ahead of it, it corrects its time by
+ * the largest difference that such a majority has at least. Otherwise, as in a network of two, it uses its own clock.
+ * If the corrected time jumps ahead within three minutes after a silence was dated by a correction, the signer dates
+ * the silence again. An alert for Alertmanager stays open by both times.
+ */
 export const silencesKind = replicatedKind({
   name: 'silences',
   number: kindNumbers.silences,

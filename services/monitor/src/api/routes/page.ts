@@ -5,7 +5,7 @@ import { monitorPaths } from '../paths.ts';
 
 const signedAddress = {
   type: 'string',
-  description: 'The signed address, base64url (docs/MONITOR-RECORDS.md 6.13)',
+  description: 'The signed address, base64url (spec/records.md 6.13)',
 } as const;
 
 const pageResponse = object(

@@ -19,7 +19,7 @@ const policyResponse = object(
     },
     text: { type: ['string', 'null'], description: 'The policy in force, with its comments' },
     error: { type: ['string', 'null'], description: 'What the answering node cannot read in the newest policy' },
-    entry: { type: ['string', 'null'], description: 'The signed policy, base64url (docs/MONITOR-RECORDS.md 4.21)' },
+    entry: { type: ['string', 'null'], description: 'The signed policy, base64url (spec/records.md 4.21)' },
     appliedBy: { type: 'integer', description: 'Number of nodes that apply the whole of the newest policy' },
     pending: {
       type: 'array',
@@ -97,7 +97,7 @@ export const applyPolicy = {
   path: monitorPaths.policy,
   summary: 'Spread a policy that an operator key has signed',
   query: {
-    entry: { type: 'string', description: 'The signed policy, base64url (docs/MONITOR-RECORDS.md 4.21)' },
+    entry: { type: 'string', description: 'The signed policy, base64url (spec/records.md 4.21)' },
     replaces: {
       type: 'string',
       description: 'The request fails unless `received` is still this version. Empty for the first policy',

@@ -15,7 +15,10 @@ import {
 import { kindNumbers } from '../../manifest.ts';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {
-  /** The facts for the statement. Stored bundles up to 0.5.0 lack these facts. */
+  /**
+   * The facts from which a reader words the condition. A condition without the fact `value` is shown by its `text`.
+   * Stored bundles up to 0.5.0 lack these facts.
+   */
   readonly named?: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -26,6 +29,10 @@ const releasedField = field.object<Omit<ConditionFacts, 'named'>>({
 });
 const namedField = field.list(field.object({ name: field.text(32), value: field.text(192) }), 12);
 
+/**
+ * @clause 4.8
+ * @see ConditionFacts
+ */
 export const conditionFactsKind: RecordKind<readonly ConditionFacts[]> = {
   name: 'condition-facts',
   number: kindNumbers['condition-facts'],

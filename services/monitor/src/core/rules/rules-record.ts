@@ -8,6 +8,7 @@ export interface RuleSummary {
   readonly name: string;
   /** The rule in one line, for display. Empty for an unchanged default rule. */
   readonly definition: string;
+  /** The number of series that the rule evaluates. */
   readonly series: number;
   /** Explains why the rule matches no series, or lists its filter patterns that match nothing. Empty if all is well. */
   readonly mismatch: string;
@@ -52,6 +53,11 @@ function decode(payload: Uint8Array): RuleSummaries | null {
   return record && { rules: record.rules, omitted: record.omitted };
 }
 
+/**
+ * @clause 4.8
+ * No text has control characters.
+ * @see RuleSummary, RuleSummaries
+ */
 export const rulesKind: RecordKind<RuleSummaries> = {
   name: 'rules',
   number: kindNumbers.rules,

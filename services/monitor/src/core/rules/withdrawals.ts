@@ -28,7 +28,9 @@ const maxWithdrawals = 64;
 
 /** Tells other nodes why a condition ended although its value did not recover. The condition's id is hashed to save space. */
 export interface PublishedWithdrawal {
+  /** The 32-bit FNV-1a hash of the condition's id. */
   readonly idHash: number;
+  /** `unmeasured`: the series is gone. `became-usual`: the problem has lasted long enough to count as usual. */
   readonly reason: WithdrawalReason;
 }
 
@@ -42,6 +44,11 @@ const withdrawalField = field.object<PublishedWithdrawal>({
   reason: field.oneOf(reasons, 'unmeasured'),
 });
 
+/**
+ * @clause 4.8
+ * The record lists the conditions whose last end in this incarnation was without a good value.
+ * @see PublishedWithdrawal
+ */
 export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
   name: 'withdrawals',
   number: kindNumbers.withdrawals,

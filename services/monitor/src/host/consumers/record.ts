@@ -26,6 +26,12 @@ function consumerList(resolution: number): Field<readonly Consumer[]> {
   return field.list(field.object({ name: field.text(64), value }), maxConsumers);
 }
 
+/**
+ * @clause 4.16
+ * Each list has the largest consumer first. A node publishes the record after each scan while the node is watched, or
+ * while its interval is not lengthened (8.1). On the wire, a `value` is in thousandths of a CPU in `cpu`, in bytes in
+ * `memory`, and in bytes per second in `io`.
+ */
 export const consumersKind: RecordKind<TopConsumers> = {
   name: 'consumers',
   number: kindNumbers.consumers,

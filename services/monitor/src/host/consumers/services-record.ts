@@ -33,8 +33,9 @@ export interface ServiceRow {
   /** The number of CPUs in use. Null unless two scans have seen the service run. */
   readonly cpu: number | null;
   readonly memoryBytes: number | null;
-  /** The minutes in which the service ran, and in which it did not run well, as bits. Bit 0 is the newest minute. */
+  /** The minutes in which the service ran, as bits. Bit 0 is the newest minute. */
   readonly upMinutes?: number;
+  /** The minutes in which the service did not run well, as bits. Bit 0 is the newest minute. */
   readonly downMinutes?: number;
   /** When the node first found that the service no longer runs, as a Unix time by the node's clock. */
   readonly stoppedAtMs?: number;
@@ -59,6 +60,13 @@ const optional = (resolution: number, max: number): Field<number | null> =>
     (sent) => (sent === 0 ? null : (sent - 1) / resolution),
   );
 
+/**
+ * @clause 4.16
+ * A node publishes the record together with kind 1030. On the wire, `cpu` is in thousandths of a CPU. `restarts`, `cpu`
+ * and `memoryBytes` are each sent plus one, and 0 means unknown. The masks `upMinutes` and `downMinutes` cover the last
+ * 30 minutes. `stoppedAtMs` is 0 for a service that has not stopped.
+ * @see ServiceRow, ServiceList
+ */
 export const servicesKind: RecordKind<ServiceList> = {
   name: 'services',
   number: kindNumbers.services,

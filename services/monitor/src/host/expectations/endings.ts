@@ -26,6 +26,11 @@ export type PortEnding = ServiceEnding & { readonly unit: string };
 const maxEndings = 64;
 const keptMs = 30 * 24 * 3_600_000;
 
+/**
+ * @clause 4.23
+ * The record is urgent.
+ * @see ServiceEnding
+ */
 export const endingsKind: RecordKind<readonly ServiceEnding[]> = {
   name: 'endings',
   number: kindNumbers.endings,

@@ -54,6 +54,11 @@ const suspicionField = field.object<Omit<Suspicion, 'isEndingUnknown'>>({
   sinceMs: field.time,
 });
 
+/**
+ * @clause 4.23
+ * The record is urgent.
+ * @see Suspicion
+ */
 export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
   name: 'suspicions',
   number: kindNumbers.suspicions,
@@ -79,6 +84,9 @@ export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
 
 export const maxPortUnits = 32;
 
+/**
+ * @clause 4.23
+ */
 export const portUnitsKind: RecordKind<readonly PortUnit[]> = {
   name: 'port-units',
   number: kindNumbers['port-units'],

@@ -82,6 +82,13 @@ function decodeList(payload: Uint8Array): ExpectationList | null {
   return reader.failed ? null : { kinds, expectations, omitted: omitted + count - expectations.length };
 }
 
+/**
+ * @clause 4.23
+ * The payload has three varints: the observed kinds as bits, the number of omitted expectations, and the number of
+ * listed expectations. Each listed expectation is a byte for its kind (port, mount, route, dns, link, from 0), a byte
+ * for its state (working, new, missing, failing, stopped, retired, from 0), a name of at most 96 bytes and an owner of
+ * at most 48 bytes. An unknown kind or state counts as omitted.
+ */
 export const expectationsKind: RecordKind<ExpectationList> = {
   name: 'expectations',
   number: kindNumbers.expectations,
@@ -116,6 +123,12 @@ export interface RetireRequest {
 
 export const retireRequestLimits = { count: 48, subjectBytes: 7, nonceBytes: 3 } as const;
 
+/**
+ * @clause 4.23
+ * The payload is a count of at most 48 in one byte, and 10 bytes for each request: the first 7 bytes of the SHA-256 of
+ * the text `<node id> <kind>:<name>`, and a nonce. The named node retires that expectation once for each nonce. Any
+ * member may publish a request.
+ */
 export const retireRequestsKind: RecordKind<readonly RetireRequest[]> = {
   name: 'retire-requests',
   number: kindNumbers['retire-requests'],

@@ -13,6 +13,11 @@ export interface ResolverHealth {
   readonly publicFailure: Degradation | null;
 }
 
+/**
+ * @clause 4.23
+ * `quality` describes the origin's name servers, as in kind 51 (4.22).
+ * @see ResolverHealth
+ */
 export const resolverHealthKind: RecordKind<ResolverHealth> = {
   name: 'resolver-health',
   number: kindNumbers['resolver-health'],

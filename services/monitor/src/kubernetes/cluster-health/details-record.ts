@@ -34,6 +34,14 @@ const partField = field.object<PartDetails>({
   quality: qualityField,
 });
 
+/**
+ * @clause 4.17
+ * The record has the `quality` (4.22) of the parts of kind 32, and the states of further parts. `writes` stands for the
+ * Lease of the member's kubelet, `scheduler` for the scheduler's Lease, and `controllers` for the controller manager's
+ * Lease. A Lease counts if it stands still for most members that list it. `writes` needs three members, if there are so
+ * many. A reader takes the first entry of each part.
+ * @see PartDetails, ClusterDetails
+ */
 export const clusterDetailsKind: RecordKind<ClusterDetails> = {
   name: 'cluster-details',
   number: kindNumbers['cluster-details'],

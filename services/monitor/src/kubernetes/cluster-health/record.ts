@@ -79,6 +79,20 @@ function decode(payload: Uint8Array): ClusterHealth | null {
   return reader.failed ? null : { atMs, windowMs, parts: parts.slice() };
 }
 
+/**
+ * @clause 4.17
+ * The record describes the cluster as the origin's own pod sees it:
+ *
+ *     health = varint time | varint window in ms | u8 count (0 to 4) | count x part
+ *     part   = u8 part (0 DNS, 1 Services, 2 API server) | u8 state | varint since
+ *              | text reason (at most 120 bytes) | text strip (48 digits)
+ *
+ * `state` is 0 (working), 1 (failing for less than the window), 2 (failed) or 3 (recovered less than half a window
+ * ago). A reader skips parts and states that it does not know. A part that has failed or recovered on at least two
+ * members, and on more than half of the members with one scope, is one finding. `strip` has a digit for each half hour
+ * up to `time`: 0 without a result, 1 not failed, 2 failed, 3 both. A reader continues the strip with `state`. A record
+ * that repeats a part is invalid.
+ */
 export const clusterHealthKind: RecordKind<ClusterHealth> = {
   name: 'cluster-health',
   number: kindNumbers['cluster-health'],

@@ -27,6 +27,10 @@ const problemField = field.object<ContainerProblem>({
   sinceMs: field.time,
 });
 
+/**
+ * @clause 4.17
+ * @see ContainerProblem, ContainersRecord
+ */
 export const containersKind: RecordKind<ContainersRecord> = {
   name: 'containers',
   number: kindNumbers.containers,

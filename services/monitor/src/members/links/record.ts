@@ -174,6 +174,31 @@ export const noLinks: LinkReport = {
 
 const totalsBytes = 10;
 
+/**
+ * @clause 4.18
+ * The record has the totals of the links of its origin, and its bad ones:
+ *
+ *     links  = varint lag | totals | u8 count (0 to 8) | count x ( text zone | totals ) | u8 count (0 to 4) | count x bad
+ *     totals = varint links | varint links whose loss is measured | varint loss + 1 | varint round trip + 1
+ *     bad    = bytes[32] node id | u8 fault (0 cut, 1 mtu, 2 loss, 3 delay) | varint first | varint second
+ *
+ * A loss is in ten-thousandths, and a time in 10 µs, up to 60 s. In `totals`, 0 stands for not measured, and there are
+ * at most 1,000 links. A zone has at most 63 bytes. `lag` is how late the timers of the origin usually are, or 60 s if
+ * it is overloaded. `first` and `second` are the loss of sent and of received packets, or the round trip and the usual
+ * one; otherwise 0. Readers skip a fault that they do not know. Bad links within the zone of the origin come first.
+ *
+ * An optional list follows: `u8 count (0 to 4) | count x bytes[32] node id`. It names the peers that have connected to
+ * the origin from another IP address in the last two windows. A reader then reports no cut to such a node until the
+ * address that it knows has answered again, unless the cut is more than four windows old.
+ *
+ * An optional attachment follows that list. The web UI draws it.
+ *
+ *     attachment = u8 flags | u8 TCP reason | varint connections | varint connections to other places | varint TCP connections
+ *
+ * Bit 0 of the flags says that the origin is behind a router (6.16). The reason is 0 without a TCP connection, 1 if UDP
+ * gets no answer, 2 without a QUIC library, and 3 for a setting. A member's place is its label `k8s.cluster.name`, or
+ * else its zone. If all members have the same cluster, their zones are the places.
+ */
 export const linksKind: RecordKind<LinkReport> = {
   name: 'links',
   number: kindNumbers.links,

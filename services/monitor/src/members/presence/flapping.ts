@@ -45,6 +45,14 @@ const machineField = field.object<LeftBehind>({ node: text(64), name: text(63), 
 const leftBehindField = field.appended(field.list(machineField, 8), []);
 const example: LeftBehind = { node: 'ab'.repeat(32), name: 'db-1', hasShutDown: false, sinceMs: 1 };
 
+/**
+ * @clause 4.18
+ * The record has the `count` of times that the origin has lost all its peers, with less than 5 minutes between the
+ * outages. `sinceMs` is the time of the first outage. `leftBehind` lists the machines that the origin still expects,
+ * although the root of their certificates was replaced, each with the start of its absence. A reader that does not know
+ * such a machine derives a finding from the list. Among more than two members, that finding alerts only if two members
+ * agree.
+ */
 export const outagesKind: RecordKind<Outages & { readonly leftBehind: readonly LeftBehind[] }> = {
   name: 'outages',
   number: kindNumbers.outages,

@@ -1,4 +1,11 @@
-/** Limits how often a node publishes its change journal, so that the total traffic stays bounded (PROTOCOL 4.19). */
+/**
+ * Limits how often a node publishes its change journal, so that the total traffic stays bounded (PROTOCOL 4.19).
+ *
+ * @clause 4.19 Schedule of the journal
+ * With P members, an origin publishes a changed journal at a mean rate of at most 1,000 / P bytes per second. It
+ * publishes at once when it takes a mark, has scanned its files for a fault, or one of its conditions begins. Above 200
+ * members, the journal has at most 12 changes.
+ */
 import { TokenBucket } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature/feature.ts';
 import { withDropped } from './dropped-changes.ts';

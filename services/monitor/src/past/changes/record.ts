@@ -165,6 +165,13 @@ const journalField: Field<JournalRecord> = {
   },
 };
 
+/**
+ * @clause 4.19
+ * A reader takes `isObserving` as one byte, and uses only its lowest bit. An absent `endMs` is sent as 0. The `detail`
+ * of a mark is empty if the mark applies to the whole network. Each of the `markIds` identifies the request of one of
+ * the newest marks.
+ * @see JournalRecord, JournalEntry, Transition, ComposeService, JournalLedger, DroppedChanges
+ */
 export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',
   number: kindNumbers.journal,

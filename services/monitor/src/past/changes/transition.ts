@@ -9,7 +9,7 @@ export interface ComposeService {
   readonly service: string;
   /** The working directory of the project. Empty if its path is private. */
   readonly folder: string;
-  /** The Compose files and the files of `--env-file`. A file within the folder has a relative path. */
+  /** With `envFiles`, the Compose files and the files of `--env-file`. A file within the folder has a relative path. */
   readonly files: readonly string[];
   readonly envFiles: readonly string[];
   readonly replicas: number;
@@ -20,7 +20,7 @@ export interface Transition {
   readonly sinceMs: number;
   /** The new target of a link, which may be masked, or the whole name of the new image. */
   readonly to: string;
-  /** The ids of the former and the new image. Both are empty for a link. */
+  /** With `toId`, the ids of the former and the new image. Both are empty for a link. */
   readonly fromId: string;
   readonly toId: string;
   /** The services that use a link, and that have been restarted or reloaded since the swap. */

@@ -12,7 +12,24 @@ export const noteLifetimeMs = 7 * 86_400_000;
 /** An honest node signs a note as soon as it has taken the note. */
 const maxSigningDelayMs = 60_000;
 
-/** A node whose records are full does not repeat the notes, and another node then does. */
+/**
+ * A node whose records are full does not repeat the notes, and another node then does.
+ *
+ * @clause 6.14
+ * The record carries replicated entries (4.15) that any member may sign, with a lifetime of at most seven days. The key
+ * is arbitrary. Each node copies the notes into its own store, so a new note may replace an entry that is older than
+ * five minutes. A note counts only if its time is within a minute of the version of its entry. `source` is numbered as
+ * in 4.15, and `person` may be empty:
+ *
+ *     value = text incident id | varint time | text note (at most 1,000 bytes) | text by | text person | u8 source
+ *
+ * A withdrawal is a note with one more field, `text id`. The id of a note is the first 12 hexadecimal digits of the
+ * SHA-256 of its incident id, its decimal time and its text, joined by spaces. A node erases the note with that id,
+ * unless that note is a withdrawal too.
+ *
+ * The key of a new entry is the id of its request. If a note takes another key, that id follows as a last `text`, after
+ * an `id` that is empty unless the note is a withdrawal.
+ */
 export const incidentNotesKind: ReplicatedKind = replicatedKind({
   name: 'incident-notes',
   number: kindNumbers['incident-notes'],

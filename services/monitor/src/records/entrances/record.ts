@@ -245,6 +245,25 @@ function keepListed(list: EntranceList, count: number): EntranceList {
   return { ...kept, notes: { ...notes, unwatched, omitted } };
 }
 
+/**
+ * @clause 4.22
+ * The probers of an entrance are the nodes that list it. A cluster needs at least two probers, and the three with the
+ * lowest ids vote. Their votes travel in kind 1056. A node never requests an entrance because another node lists it. A
+ * failing entrance is only a warning if most of its failing probers give it the `state` `changed`, `maintenance`,
+ * `removed` or `unseen`.
+ *
+ * In every list of a cluster, the listed entrances and `omitted` add up to the number N of all its entrances. The 3 N /
+ * 100 nodes with the lowest ids, rounded up, read the declarations. The score of candidates gives each entrance to three
+ * of these nodes.
+ *
+ * `pasts` has the start and the `loss` of each site of `unwatched`. In a cluster, a note or a loss counts if two
+ * probers have it.
+ *
+ * `counterTags` has a list of hashes for each entrance. Each is the 32-bit FNV-1a hash of a name under which a router
+ * counts the entrance's requests, with one hyphen for each run of punctuation. A hash counts if most of the probers
+ * that list hashes have it.
+ * @see EntranceList, Entrance, usualAnswers, excuses, entranceStates, EntranceNotes, UnwatchedSite
+ */
 export const entrancesKind: RecordKind<EntranceList> = {
   name: 'entrances',
   number: kindNumbers.entrances,

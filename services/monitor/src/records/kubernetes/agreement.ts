@@ -1,6 +1,13 @@
 /**
  * Decides which reports about a Kubernetes cluster to believe (PROTOCOL 4.17). Three elected nodes watch the Kubernetes
  * API, and two of them must agree, so that one dishonest node can neither invent nor hide a finding.
+ *
+ * @clause 4.17 The quorum of watchers
+ * A reader counts the reports of the three members with the lowest ids that are alive and not starting. It also counts
+ * the overdue reports of an absent member with a lower id, for 60 s. It ignores a report that is dated more than 60 s
+ * ahead. A report, its `overdue` and its `reason` each need two of these members, or one if only one member is alive
+ * and not starting. In that case, a reader outside the scope applies the report only to members that name the scope. No
+ * report hides the finding `key-shared`.
  */
 import type { NodeStatus } from '@starling/contract';
 import { splitReason } from '../earlier-texts.ts';

@@ -16,8 +16,9 @@ export interface FieldChange {
   readonly container: string;
   /** A `hidden` field has a new value, but its values may hold a secret, or are too long for a record. */
   readonly edit: (typeof edits)[number];
-  /** The former and the present value, such as `ghcr.io/us/blog:1`. A value is empty if it is absent or hidden. */
+  /** The former value, such as `ghcr.io/us/blog:1`. Empty if the value is absent or hidden. */
   readonly from: string;
+  /** The present value. Empty if the value is absent or hidden. */
   readonly to: string;
   /** True if an IP address in the container's name or in a value has been masked. No command may use these texts. */
   readonly isMasked: boolean;

@@ -66,6 +66,21 @@ function keepReports(record: MachinesRecord, count: number): MachinesRecord {
   return { ...record, machines: [...kept.slice(0, -1), { ...first, name, state: 'no-node', reason }] };
 }
 
+/**
+ * @clause 4.17
+ * The record names the Kubernetes DaemonSet of the node by a `scope`. Of the members alive with one scope, the three
+ * with the lowest ids list the machines that are not well; all others list none:
+ *
+ *     machines = text scope (at most 32 bytes) | u8 count | count x machine | [ u8 starting ]
+ *     machine  = text name (at most 253 bytes) | u8 state | u8 overdue | varint since | text reason (at most 120 bytes)
+ *
+ * A reader ignores the bytes after `starting`, where stored bundles of release 0.7.0 have a list.
+ *
+ * `state` is 0 (removed on purpose), 1 (not ready, although its node runs), 2 (without a running node), 3 (with the bad
+ * condition that `reason` names), 4 (has evicted the pods that `reason` names), 5 (cordoned) or 6 (no longer cordoned).
+ * A reader skips other states. `starting` is 1 until a member has first read the API, for at most 60 s. The record
+ * changes findings, but never the state of a member.
+ */
 export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   name: 'machines',
   number: kindNumbers.machines,

@@ -87,7 +87,16 @@ const shortCallsField = field.list(
 
 const exampleUse = { port: 8_080, state: 'working', sinceMs: 0, isRefused: false, awaitsServer: false } as const;
 
-/** Workloads with a failing edge come first, so that they survive if the list is truncated. */
+/**
+ * @clause 4.17
+ * A `target` without a namespace is in the namespace of the workload. The other fields of a use mean the same as in
+ * kind 42 (4.24). A workload with more than 32 uses has further entries without ports. The entries with a failing edge
+ * come first, so that they survive if the list is truncated.
+ *
+ * In `shortCalls`, a server that may have been called through any of several Services is named by all of them, as in
+ * `db/pg-r or pg-rw`.
+ * @see WorkloadEdges, ServiceUse, ShortCall
+ */
 export const podEdgesKind: RecordKind<readonly WorkloadEdges[]> = {
   name: 'pod-edges',
   number: kindNumbers['pod-edges'],

@@ -138,6 +138,33 @@ const recordField = field.mapped(
   ({ isStarting, ...record }): WorkloadsRecord => (isStarting ? { ...record, isStarting } : record),
 );
 
+/**
+ * @clause 4.17
+ * The record has the same election and the same quorum as kind 30, with `isStarting` and `isOverdue` in the place of
+ * `starting` and `overdue`. `isNotifying` counts if most members alive of the scope set it. A reader takes the median
+ * of the reports' `sinceMs`. A `reason` never contains the text of an event.
+ *
+ * The `reason` of `changed` is `type|kind|undo|argument|manager|text`, where `type` and `undo` have the numbers of the
+ * layout. `text` never has the value of a variable. The `type` `restarted` is a mere restart, `reconfigured` concerns
+ * another object than a workload, and `stopped` is a scale to zero. The `undo` `none` means unknown, `helm` rolls back
+ * the Helm release in `argument`, `rollout` undoes the rollout, and `scale` scales to `argument`.
+ *
+ * The `facts` of `replaced` say how to return to that revision, and `undo` is `none` if a return cannot help. With the
+ * `undo` `rollout`, `argument` is the number of the revision while Kubernetes keeps the revision. Otherwise `fields`
+ * has the images, if nothing else differs.
+ *
+ * The reports in the states `died`, `down`, `stuck`, `blocked`, `unserved` and `changed` have `facts`, which say the
+ * same as their `reason`. Only the facts name an `undo` for a rollout without a manager. The `obstacle` `rejected`
+ * stands for rejected pods, and `image` for a failed pull other than `image-absent`. `liveness`, `startup` and
+ * `readiness` are probes. A value is never cut: a value that is too long is hidden.
+ *
+ * A change of the `kind` `NetworkPolicy` has the policy's name. Its `reads` are the workloads that the policy selects,
+ * and an empty list stands for the whole namespace. The policy is new if its first field is `added`.
+ *
+ * Facts count if two of the members give the same `reason` and the same facts. Otherwise a reader takes the facts from
+ * the `reason`. So the words of a `reason` never change, although a long `reason` is cut.
+ * @see Report, workloadStates, PodFacts, ReportFacts, ChangeFacts, FieldChange
+ */
 export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
   name: 'workloads',
   number: kindNumbers.workloads,

@@ -1,6 +1,17 @@
 /**
  * Chooses which nodes probe each service check. Every node computes the same choice by itself, so no messages are
  * needed.
+ *
+ * @clause 4.22 Probers
+ * The _candidates_ for a check are the members, alive or suspect, that the check selects and whose status (4.21) has
+ * flag 2. For a policy from a file, the status must also have flag 1, and for a signed policy source 1. The score of a
+ * candidate is h(first 16 hexadecimal digits of its id, h(name of the check, 0x811c9dc5)). h(text, seed) is FNV-1a over
+ * the UTF-16 code units of the text, starting from the seed, followed by the last three lines of `mix` (9.2).
+ *
+ * Three times, the candidate with the highest score, and of equal scores the lowest id, becomes a _prober_. While a
+ * zone has no prober, only the candidates of such zones take part. With exactly two zones, one zone has two probers and
+ * the other has one. While those two probers, and only they, vote for a failure of DNS or of the connection, the second
+ * candidate of the other zone is a fourth prober. For a check on each node, all candidates are probers.
  */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';

@@ -58,6 +58,25 @@ function readVote(reader: Reader): Vote {
   return { check, outcome, status, durationMs, sinceMs, certificate, strip: digits.join('') };
 }
 
+/**
+ * @clause 4.22
+ * Each prober of a check publishes its _votes_:
+ *
+ *     votes = varint time | u8 count | count x vote
+ *     vote  = varint check | u8 outcome | varint HTTP status | varint milliseconds | varint since
+ *             | varint certificate start | varint certificate end | bytes[12] strip
+ *
+ * `check` is a digest of the definition of the check. `time` is in milliseconds since 1970, and the other times are in
+ * seconds; a certificate end of 0 means none. `outcome` is 0 (no result) or 1 (passed); every other value is a failure,
+ * and `services/monitor/src/platform/probes/outcomes.ts` lists them. Outcome 31 (a missing secret) is an exception: it
+ * is no result, like 0. `strip` has two bits for each of the 48 half hours up to the half hour that includes `time`,
+ * oldest first: 1 if a probe passed, plus 2 if a probe failed.
+ *
+ * The record is urgent only if a check begins or ceases to fail; otherwise it travels with a sample about once a
+ * minute. The failure of a further entrance behind a controller that is known to be unreachable waits for the next
+ * sample. Only the votes of probers that are alive count, and only for 300 s. A node without peers is the only
+ * candidate. A side whose line is down (kind 138) publishes outcome 0 for a public target that it does not reach.
+ */
 export const votesKind: RecordKind<Votes> = {
   name: 'votes',
   number: kindNumbers.votes,
@@ -97,6 +116,13 @@ export const votesKind: RecordKind<Votes> = {
   },
 };
 
+/**
+ * @clause 4.22
+ * The record has the format of kind 1056. An origin that knows more than 10 entrances publishes their passing votes in
+ * this record, at least once an hour. Kind 1056 then omits each vote whose outcome, `since`, certificate and
+ * approximate duration are unchanged. An omitted vote counts as long as kind 1056 is fresh, and its strip continues
+ * with passes.
+ */
 export const steadyVotesKind: RecordKind<Votes> = {
   name: 'steady-votes',
   number: kindNumbers['steady-votes'],
@@ -128,6 +154,9 @@ export const steadyVotesKind: RecordKind<Votes> = {
 /**
  * The record in which a node lists the checks whose URL has one of its own IP addresses. Other nodes cannot work this
  * out, because nodes do not know each other's addresses.
+ *
+ * @clause 4.22
+ * Each item is the digest of a check, as in kind 1056.
  */
 export const hostedChecksKind: RecordKind<readonly number[]> = {
   name: 'hosted-checks',
@@ -149,6 +178,11 @@ export interface LastPass {
   readonly maxPauseMs?: number;
 }
 
+/**
+ * @clause 4.22
+ * The record also lists each entrance whose public name has a check that is down. An absent field is sent as 0.
+ * @see LastPass
+ */
 export const lastPassesKind: RecordKind<readonly LastPass[]> = {
   name: 'last-passes',
   number: kindNumbers['last-passes'],
@@ -178,6 +212,10 @@ export interface ErrorPage {
 
 const maxErrorPages = 20;
 
+/**
+ * @clause 4.22
+ * `check` is the digest of a check, as in kind 1056, and `text` quotes the error page.
+ */
 export const errorPagesKind: RecordKind<readonly ErrorPage[]> = {
   name: 'error-pages',
   number: kindNumbers['error-pages'],
@@ -212,6 +250,13 @@ const checkQualityField = field.object<CheckQuality>({
   failure: field.optional(field.object({ outcome: outcomeField, status: field.integer(999) }), null),
 });
 
+/**
+ * @clause 4.22
+ * A prober publishes the record when the record changes. A check is slow, or unreliable, if a majority of its probers
+ * has that part of `quality` and one prober has it confirmed. On the wire, `sinceMs` within `quality` is in seconds
+ * since 1970, despite its name, and `share` is a percentage. `failure` has an outcome and an HTTP status.
+ * @see CheckQuality, Quality, Degradation
+ */
 export const checkQualityKind: RecordKind<readonly CheckQuality[]> = {
   name: 'check-quality',
   number: kindNumbers['check-quality'],

@@ -12,11 +12,16 @@ export interface LocalService {
   readonly ports: readonly number[];
   /** The Unix time at which a service without a port has ended without failing; otherwise 0. */
   readonly endedAtMs: number;
+  /** True if the service was stopped on request. */
   readonly wasStopped: boolean;
 }
 
 const maxLocalServices = 16;
 
+/**
+ * @clause 4.25
+ * @see LocalService
+ */
 export const localServicesKind: RecordKind<readonly LocalService[]> = {
   name: 'local-services',
   number: kindNumbers['local-services'],

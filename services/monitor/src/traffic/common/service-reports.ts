@@ -52,7 +52,10 @@ export function areUnusual(clients: UnixClients | undefined): boolean {
 }
 
 export interface ServiceReport {
-  /** The systemd unit. The empty name stands for all programs of the machine whose unit is unknown. */
+  /**
+   * The systemd unit. The empty name stands for all programs of the machine whose unit is unknown, and `workload
+   * NAMESPACE/NAME` for the machine's pods of that workload.
+   */
   readonly unit: string;
   readonly state: (typeof processStates)[number];
   /** The Unix time since which the service is frozen or crowded, or logs new errors; otherwise 0. */
@@ -65,6 +68,7 @@ export interface ServiceReport {
   readonly holds: readonly Wait[];
   /** True if the node has compared the log of the service with the time before the symptom. */
   readonly hasLog: boolean;
+  /** The list must be empty unless the node's operator has allowed error lines. */
   readonly errors: readonly ErrorLine[];
   /** Where the first error line was read: the path of a file, or `POD/CONTAINER`. Absent for the unit's own log. */
   readonly logSource?: string;
@@ -173,6 +177,12 @@ const reportField = field.object<Omit<ServiceReport, AddedField>>({
 
 const exampleWait: Wait = { port: 5_432, longestMs: 77_000, sinceMs: 1_800_000_000_000, isStuck: false };
 
+/**
+ * @clause 4.25
+ * The port 0 stands for Unix sockets. If a report has `calledPorts` or a gap in its waits, `holds` is empty on the
+ * wire, and `guardedHolds` takes its place.
+ * @see ServiceReport, processStates, Wait, ErrorLine, Gap, UnixClients
+ */
 export const serviceReportsKind: RecordKind<readonly ServiceReport[]> = {
   name: 'service-reports',
   number: kindNumbers['service-reports'],
@@ -233,6 +243,10 @@ export interface PodReport extends Pick<ServiceReport, 'sinceMs' | 'errors' | 'l
 const maxPodReports = 12;
 const podReportField = field.object({ workload: field.text(253), sinceMs: field.time, errors: errorsField });
 
+/**
+ * @clause 4.17
+ * The fields mean the same as in kind 126 (4.25). `logSource` is the source of the first line, as `POD/CONTAINER`.
+ */
 export const podReportsKind: RecordKind<readonly PodReport[]> = {
   name: 'pod-reports',
   number: kindNumbers['pod-reports'],

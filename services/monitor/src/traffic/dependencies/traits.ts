@@ -33,6 +33,10 @@ export interface DedicatedDisk {
 
 const maxDiskUsers = 8;
 
+/**
+ * @clause 4.24
+ * @see ClientTraits, PortMove, DedicatedDisk
+ */
 export const clientTraitsKind: RecordKind<ClientTraits> = {
   name: 'client-traits',
   number: kindNumbers['client-traits'],

@@ -15,6 +15,15 @@ export interface ReachedPort {
 
 export const maxReachedPorts = 24;
 
+/**
+ * @clause 4.22
+ * A node outside a cluster opens TCP connections to at most three ports that a connected peer lists for its own
+ * machine, at the address of that connection. `server` is the peer's tag (4.24). `blockedSinceMs` is 0, or the start of
+ * 80 s of failed attempts during which the connection lasted and the peer listed a working entrance at the port. A port
+ * is blocked if most of the origins that list it give a time. An origin that is not alive counts only with a time.
+ * While a former peer is not alive, the origin keeps trying and listing that peer's reached ports, with a pause that
+ * grows with each failure. `isLost` marks the ports whose last such attempt has failed.
+ */
 export const reachedPortsKind: RecordKind<readonly ReachedPort[]> = {
   name: 'reached-ports',
   number: kindNumbers['reached-ports'],

@@ -35,6 +35,12 @@ const workloadField = field.object<WorkloadWaits>({
   usual: field.list(loadField, waitLimits.ports),
 });
 
+/**
+ * @clause 4.25
+ * `usual` has the ports at which clients wait while all is well. `waiting` is the usual number of waiting connections,
+ * `slow` the largest number of slow connections, and `longestMs` the longest wait.
+ * @see PublishedWaits, WorkloadWaits
+ */
 export const usualWaitsKind: RecordKind<PublishedWaits> = {
   name: 'usual-waits',
   number: kindNumbers['usual-waits'],

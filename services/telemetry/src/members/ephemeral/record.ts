@@ -4,6 +4,9 @@ import type { KnownNetwork } from '../../feature/feature.ts';
 import type { RecordKind } from '../../records/record-kind.ts';
 import { codecOf, field } from '../../records/fields.ts';
 
+/**
+ * @clause 4.23
+ */
 export const ephemeralKind: RecordKind<boolean> = {
   name: 'ephemeral',
   number: 105,

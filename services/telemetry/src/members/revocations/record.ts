@@ -17,6 +17,10 @@ export {
 
 const { digestBytes } = revocationsApplied;
 
+/**
+ * @clause 5.14
+ * This clause of the protocol defines the payload.
+ */
 export const revocationsKind = replicatedKind({
   ...revocationEntries,
   priority: 'essential',
@@ -26,6 +30,9 @@ export const revocationsKind = replicatedKind({
 /**
  * The record with which a node confirms the revocations that it applies. Its value is a hash of their list, in
  * hexadecimal.
+ *
+ * @clause 5.14
+ * This clause of the protocol defines the payload.
  */
 export const revocationsAppliedKind: RecordKind<string> = {
   name: 'revocations-applied',

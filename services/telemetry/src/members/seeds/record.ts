@@ -5,7 +5,12 @@ import { firstItems } from '../../records/shrinking.ts';
 
 export { type SeedList, seedListLimits, seedsEntryKey } from '@starling/gossip/format';
 
-/** A node whose records are full does not repeat the seeds, and another node then does. */
+/**
+ * A node whose records are full does not repeat the seeds, and another node then does.
+ *
+ * @clause 6.12
+ * This clause of the protocol defines the payload.
+ */
 export const seedsKind: ReplicatedKind = replicatedKind({
   ...seedEntries,
   priority: 'normal',

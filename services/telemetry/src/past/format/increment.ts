@@ -216,6 +216,22 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
   return { recapEndMs, endMs, steps, series };
 }
 
+/**
+ * @clause 4.11
+ * An increment has all values since a recap, for the series of that recap and in its order:
+ *
+ *     increment = varint end of the recap | varint end | varint steps (1 to 2,880)
+ *               | u8 h (0 to 90) | u8 d (0 to 30) | u8 count (0 to 16) | count x series
+ *     series    = svarint exponent | svarint low | h x u8 hour | d x u8 day | d x u8 maxima of the day
+ *
+ * A value b stands for `(low + b) * 2^exponent`, which must be finite for b from 0 to 254, and 255 for no value.
+ * `steps` counts the intervals of 30 seconds since the recap. `hour` covers the last min(`steps`, 120) of them, and the
+ * other two fields the floor((`lag` + `steps`) / 10) intervals of 5 minutes that have ended since. If n values cover t
+ * intervals, the newest i of them together cover the newest max(i, ceil(t * i^2 / n^2)); so older values may stand for
+ * several intervals. The oldest comes first. Readers append the values to the recap, whose `end`, `lag` and `own`
+ * advance. They ignore an increment that names another recap, has another number of series, or where n exceeds t or is
+ * 0 while t is not.
+ */
 export const incrementKind: RecordKind<Increment> = {
   name: 'increment',
   number: 1_036,

@@ -134,6 +134,21 @@ function longRecapKind(name: LongSpan, number: number, summary: string): RecordK
   };
 }
 
+/**
+ * @clause 4.20
+ *     month, year = varint end | varint step (1 to 604,800) | u8 count (0 to 64) | count x series
+ *     series      = text metric | packed means (up to 366) | packed maxima (as many)
+ *
+ * Each value covers `step` seconds, and the last one ends at `end`, in milliseconds since 1970. An origin publishes its
+ * month every 4 hours, its year every week, and both after a start. It begins at up to 200 members, and publishes
+ * records without series when there are more than 220.
+ *
+ * Month, year and detail shrink first when the origin's reports would exceed 98,304 bytes (8.8).
+ */
 export const monthKind = longRecapKind('month', 66, 'Means and maxima of the last 30 days of the machine.');
+/**
+ * @clause 4.20
+ * The record has the format of kind 66.
+ */
 export const yearKind = longRecapKind('year', 67, 'Means and maxima of the last 366 days of the machine.');
 export const longKinds: Readonly<Record<LongSpan, RecordKind<LongRecap>>> = { month: monthKind, year: yearKind };

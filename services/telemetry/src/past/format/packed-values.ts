@@ -5,6 +5,14 @@
  * The precision depends on the range of the series. A disk that fills from 50 to 90 % is exact to 0.2 %. A series whose
  * peak is 1,000 times its usual value is exact to 2.2 %. Decoding and encoding again does not change the values. A
  * series with negative values uses a linear scale.
+ *
+ * @clause 4.20 Packed values
+ * The kinds 64, 66 and 67 hold values on a scale that a peak does not flatten:
+ *
+ *     packed = u8 scale | svarint exponent | svarint base | varint count | count x u8
+ *
+ * A byte b up to 253 has the position x = (`base` + b) * 2^`exponent`. It stands for x if `scale` is 0, and for 2^x if
+ * `scale` is 1; all these values must be finite. The byte 254 stands for zero, and 255 for no value.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
 

@@ -111,6 +111,15 @@ export function maxDetailsBytes(valueCount: number): number {
   return 1 + maxDetailedSeries * (1 + 3 * packedOverheadBytes + valueCount);
 }
 
+/**
+ * @clause 4.20
+ *     detail = varint end of the recap | copies
+ *     copies = u8 count (0 to 16) | count x ( u8 index | packed hour | packed day | packed maxima of the day )
+ *
+ * With a recap (4.11), an origin publishes copies of up to 4 series that the linear scale of the recap has flattened. A
+ * reader replaces the series at `index` by its copy, if the detail names that recap and the numbers of values agree. An
+ * increment may end with `copies` of its own series; a reader ignores them if they are malformed.
+ */
 export const recapDetailKind: RecordKind<RecapDetail> = {
   name: 'recap-detail',
   number: 64,

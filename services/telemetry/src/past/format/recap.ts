@@ -253,6 +253,36 @@ class LazySeries implements RecapSeries {
   }
 }
 
+/**
+ * @clause 4.11
+ * A recap has the last day of up to 16 metrics of the origin and its incidents of the last week, so that its past can
+ * be read, and verified, at every other node and after its death:
+ *
+ *     recap       = varint end | u8 lag (0 to 9) | predecessor | u8 count (0 to 16) | count x series
+ *                 | u8 count (0 to 64) | count x incident
+ *     predecessor = u8 0, or u8 1 | bytes[32] node id | varint own (up to 2,889)
+ *     series      = text metric | float64 low | float64 high | values hour | values day | values maxima of the day
+ *     values      = varint count | count x u8
+ *     incident    = u8 type | varint since | varint until | text id | text text
+ *
+ * `end` is in milliseconds since 1970, by the clock of the origin. `hour` has the means of up to 120 intervals of 30
+ * seconds, the last of which ends at `end`. `day` has the means, and the last field the maxima, of up to 288 intervals
+ * of 5 minutes; the last ends `lag` times 30 seconds earlier. A value b stands for `low + b / 254 * (high - low)`, and
+ * 255 for an interval without a value. `metric` is the identity of the metric as text, 1 to 256 bytes; none occurs
+ * twice. The values of a counter are rates per second.
+ *
+ * A node with a new key that replaces one of the same name, such as a pod, continues its recap: it names that node as
+ * `predecessor`, and has measured itself only the last `own` times 30 seconds. The signature proves the older values
+ * only as a statement of this node.
+ *
+ * Incidents begin in the order in which they are listed. `type` is 0 for a warning and 1 for a critical condition
+ * (4.8), with its `id` and `text`. It is 2 for a time in which the node was stopped, and 3 for one in which it did not
+ * run for another reason; then `text` is the version of the node after its start. The `id` of type 3 is `(dated)` once
+ * the peers have confirmed `since`, which is otherwise the time of the node's last save. Any other downtime has an
+ * empty `id`. `since` and `until` are like `end`; `until` is 0 while the incident lasts, otherwise at least `since`.
+ * `id` and `text` have at most 192 bytes and no control characters. An origin keeps the newest incidents, in at most
+ * 2,048 bytes.
+ */
 export const recapKind: RecordKind<Recap> = {
   name: 'recap',
   number: 9,

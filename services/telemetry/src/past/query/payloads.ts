@@ -1,4 +1,38 @@
-/** The payloads of questions about series, and of their answers (PROTOCOL 7.12). A decoder ignores what follows its last field. */
+/**
+ * The payloads of questions about series, and of their answers (PROTOCOL 7.12).
+ *
+ * @clause 7.12 Questions and answers
+ * A decoder ignores what follows the last field. A `list` is a `varint` count and that many items, and a `text` has at
+ * most 512 bytes.
+ *
+ *     question  = u8 type | list (at most 32) of: text label | text value | u8 is prefix | then by type:
+ *       type 1  = text metric | u8 grouping (0 none, 1 a label, 2 all labels) | for 1: text label | varint start | varint step | varint steps
+ *                 | u8 statistic (0 mean, 1 maximum) | u8 combination (0 by the unit, 1 sum, 2 mean) | u8 limit | list of: varint hash
+ *                 | if bytes follow: varint length of the last step (at most `step`; 0 for a whole step)
+ *       type 2  = text search | varint wanted size of the answer
+ *     answer    = u8 status (0 answered, 1 busy, 2 no store, 3 question not understood) | for 0, by the question's type:
+ *       type 1  = text unit | list (at most limit) of: text name | varint series | values | varint series of the rest | unless 0: values
+ *                 | if bytes follow: list (at most 32) of: u8 reason (0 not measured, 1 series left out) | varint first step | varint steps
+ *                 | for each line and then the rest, while bytes follow: presence
+ *       type 2  = u8 has more | list (at most 1,000) of: text name | text unit | varint series
+ *                 | list (at most 32) of: text label | u8 has more | list (at most 100) of: text value
+ *     values    = steps times svarint: the code, less the previous code (0 at first)
+ *     presence  = list of: varint step | list (at most 8) of: varint start | varint length less 1 | u8 has weights | if 1: values
+ *
+ * A series matches if each label of the filter has one of its values. Combination 0 adds up rates and the amounts that
+ * Starling defines, and averages other values. `start` is a Unix time and `step` a duration, both in minutes, as is the
+ * length of the last step. Release 0.10.0 ignores that length, and answers with the whole step. `steps` is 1 to 1,500,
+ * `limit` is 1 to 20, and `steps` times (`limit` + 1) is at most 9,600. A member answers with its `limit` largest
+ * lines, and combines the other series into the rest. If there are hashes, it answers with the lines whose names have
+ * these hashes (32-bit FNV-1a of the UTF-8). The asker uses that for a second round, if a member's rest may hide a part
+ * of a line that is large in the network. A name has at most 120 bytes. The list of reasons names the steps that lack
+ * values.
+ *
+ * A value is the mean of the time in which its line existed. `presence` has that time for each partly covered step, in
+ * units of 1/60,000 of the step. The asker weighs each value by that time, and divides a sum by the time in which any
+ * of its lines existed. The weights of a mean say how many series each step has. A member leaves out the presences that
+ * do not fit into the answer. A line without a presence covers its steps wholly, with all its series.
+ */
 import { bucketSuffix, minuteMs } from '@starling/contract';
 import { limits, Reader, Writer } from '@starling/gossip/format';
 import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.ts';

@@ -1,6 +1,19 @@
 /**
  * Decides when a node publishes a full snapshot of its 24-hour history (a "recap"), and when only the values since that
  * snapshot (an "increment"). See PROTOCOL 4.11.
+ *
+ * @clause 4.11 Schedule of recaps and increments
+ * With P members, the budget of an origin is min(14.5, 5,600 / P) bytes per second. It publishes
+ *
+ * - a recap at the start if it has a past, otherwise after 30 s, and then as often as two fifths of the budget allow,
+ *   but at intervals of 30 minutes to 20 hours. Above 2,000 members, such a later recap has 10 values of `hour`;
+ * - an increment as often as the rest allows, at intervals of 60 to 600 s, for which it lowers h and d, down to 2; and
+ *   one at once when a condition begins;
+ * - a recap sooner when it has a new series or its incidents have changed, but 600 s after the last at the earliest
+ *   (less in its first 10 minutes), and after a delay of up to 30 s for each 500 members, at most 600 s.
+ *
+ * After a recap that was not on schedule, the next recap and increment come after a fraction of their intervals. The
+ * node id determines that fraction, and the delay.
  */
 import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from '../format/increment.ts';
 import { recapDetailKind, recapDetailOf } from '../format/recap-detail.ts';

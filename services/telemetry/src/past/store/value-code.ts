@@ -1,6 +1,10 @@
 /**
  * Encodes a value in 20 bits, as a decimal number with four significant digits (PROTOCOL 7.12). Counts below 10,000 stay
  * exact, and similar values get similar codes. The stored files and the answers both use this code.
+ *
+ * @clause 7.12 The code of a value
+ * Code 0 is a missing value, and code 1 is zero. A value of m times 10^(e - 3), with m from 1,000 to 9,999 and e from
+ * -27 to 30, has the code 2 + 2 (9,000 (e + 27) + m - 1,000), plus 1 if the value is negative.
  */
 
 export const missingCode = 0;

@@ -16,7 +16,7 @@ import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.ts';
 
 /** One program, as its evaluating node sees it. The three lists are the records that a node has about its own machine. */
 export interface ProgramEntry {
-  /** The beginning of the program's id. */
+  /** The first 16 hexadecimal digits of the id of the program (4.29). */
   readonly program: string;
   /** Rises each time that another node takes the program over. */
   readonly term: number;
@@ -50,6 +50,16 @@ const entryField = field.object<ProgramEntry>({
   withdrawals: payloadField(withdrawalsKind),
 });
 
+/**
+ * @clause 4.8
+ * Among the entries for one program from nodes with the monitor, the entry with the highest `term` is valid. Of equal
+ * terms, the lowest origin wins. The entries of an absent origin count too. A node drops an entry that is not valid.
+ *
+ * If a living program with metrics has no entry of a present node, one living node that announces kind 107 adds an
+ * entry. That is the node for which the first 28 bits of its id, XOR the first 28 bits of the program's id, are lowest.
+ * The new entry has the next `term`, and continues the conditions.
+ * @see ProgramEntry
+ */
 export const programConditionsKind: RecordKind<readonly ProgramEntry[]> = {
   name: 'program-conditions',
   number: kindNumbers['program-conditions'],

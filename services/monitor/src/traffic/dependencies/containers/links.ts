@@ -29,6 +29,11 @@ const linkField = field.object<Omit<ContainerLink, 'ports'>>({
   sinceMs: field.time,
 });
 
+/**
+ * @clause 4.26
+ * `client` and `server` are units.
+ * @see ContainerLink, linkStates
+ */
 export const containerLinksKind: RecordKind<readonly ContainerLink[]> = {
   name: 'container-links',
   number: kindNumbers['container-links'],
