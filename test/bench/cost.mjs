@@ -41,7 +41,7 @@ export function measure({ quick, minutes, program, releasedProgram }) {
 }
 
 /** Starts the networks one after the other, because a join keeps a core busy. Calls `use` when all nodes have joined. */
-function withNetworks([options, ...remaining], started, use) {
+export function withNetworks([options, ...remaining], started, use) {
   if (options === undefined) return use(started);
   return inPlayedNetwork(options, async ({ machines, startNode, askFeeder }) => {
     const node = startNode();
@@ -52,7 +52,7 @@ function withNetworks([options, ...remaining], started, use) {
   });
 }
 
-async function observe(node, durationMs) {
+export async function observe(node, durationMs) {
   const first = await node.scrape();
   const before = node.usage();
   await sleep(durationMs);

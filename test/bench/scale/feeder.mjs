@@ -11,28 +11,30 @@ import { assignChecks, featureSources, labelsOf, maxVictims, startIncident } fro
 import { createIdentities, Machine, modelOf } from './machines.mjs';
 import { lastTurnMs, pacesOf } from './pace.mjs';
 import { openPeer } from './peer.mjs';
+import { adoptedBy, adoptionRecordOf, labelsOfProgram, modelOfProgram } from './programs.mjs';
 import { routeOf } from './routes.mjs';
-import { openServiceSnapshots } from './service-snapshots.mjs';
 
 /** The measured node relays a bundle well within this time, so that its children do not prune it. */
 const childRepairMs = 10_000;
 
 process.on('disconnect', () => process.exit());
 process.send('started');
-const [{ machines: count, ports, nodeId, bundles, authority }] = await once(process, 'message');
+const [{ machines: count, ports, nodeId, bundles, authority, playsPrograms }] = await once(process, 'message');
 
 const identities = createIdentities(count - 1, authority);
 const model = modelOf(bundles, count);
 const paces = pacesOf(count);
 const network = {
-  model,
+  model: playsPrograms ? await modelOfProgram(model) : model,
   members: count,
   pace: paces.awake,
   viewDigest: viewDigestOf([nodeId, ...identities.map((one) => one.nodeId)]),
 };
 const played = identities.slice(ports.length);
+const nodeIds = [nodeId, ...identities.slice(0, ports.length).map((one) => one.nodeId)];
 const checks = await assignChecks(played);
 const machines = played.map((identity, i) => {
+  if (playsPrograms) return new Machine(identity, network, { labels: labelsOfProgram(i), sources: [] });
   const sources = featureSources(i, played, checks.get(identity.nodeId));
   return new Machine(identity, network, { labels: labelsOf(i), sources });
 });
@@ -44,6 +46,7 @@ const verdicts = new Map();
 const peers = [];
 for (const [i, port] of ports.entries()) {
   const records = featureSources(i, []).map(({ changedAt, recordAt }) => recordAt(changedAt(Date.now())));
+  if (playsPrograms) records.push(adoptionRecordOf(adoptedBy(identities[i].nodeId, nodeIds, played)));
   peers.push(await openPeer({ identity: identities[i], port, model, records, verifyCredential: verifyOnce }));
 }
 for (const peer of peers) peer.connect(played[0]);
@@ -87,9 +90,9 @@ const commands = {
     network.pace = paces.scraped;
     publishDue();
   },
-  /** Lets all machines publish the snapshots of a service in turn, at the pace of the present scrapes. */
-  async snapshots() {
-    const snapshotAt = await openServiceSnapshots();
+  /** Lets all programs publish their snapshots in turn, at the pace of the present scrapes. */
+  snapshots() {
+    const { snapshotAt } = network.model;
     const { bytes } = snapshotAt(Date.now(), 0);
     const scrapePaceMs = network.pace === paces.scraped ? paces.announcedMs : null;
     const intervalMs = snapshotIntervalMs(
@@ -105,7 +108,7 @@ const commands = {
         spread(machine, machine.sign(Date.now(), snapshotAt(Date.now(), intervalMs).records));
       }
     }, 20);
-    return { publishers: machines.length, bytes, intervalMs };
+    return { programs: played.length, adopted: adoptedBy(nodeId, nodeIds, played).length, bytes, intervalMs };
   },
   incident() {
     startIncident();

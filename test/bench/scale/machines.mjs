@@ -64,7 +64,7 @@ export class Machine {
   /** The sources of all records except the sample, in the form of `fleet-records.mjs`. */
   #sources;
 
-  /** `network`: the model, the number of members, the pace (`pace.mjs`), and the view digest of all members. */
+  /** `network`: the model of the played members, the number of members, the pace (`pace.mjs`), and the view digest. */
   constructor({ name, nodeId, privateKey, tls }, network, { labels, sources }) {
     const { model, members } = network;
     Object.assign(this, { nodeId, privateKey, network });
@@ -78,13 +78,14 @@ export class Machine {
       gossip.encodeSlowSample({ descriptorSequence: this.#descriptorSequence, multiples: model.slowMultiples });
     // PROTOCOL 4.7, 4.11 and 8.8. The machine is at a random point of each cycle.
     this.#republishedAt = every(Math.round(gossip.republishIntervalMs(members) * (0.5 + Math.random() / 2)));
+    const slowSource = {
+      changedAt: every(network.pace.slowIntervalMs),
+      recordAt: () => ({ kind: kinds.slowSample, payload: slowSample() }),
+      isRepublished: true,
+    };
     this.#sources = [
       ...constants.map((record) => ({ changedAt: () => 0, recordAt: () => record, isRepublished: true })),
-      {
-        changedAt: every(network.pace.slowIntervalMs),
-        recordAt: () => ({ kind: kinds.slowSample, payload: slowSample() }),
-        isRepublished: true,
-      },
+      ...(model.slowMultiples.length === 0 ? [] : [slowSource]),
       ...historySources(model.history),
       ...sources,
     ];

@@ -17,10 +17,10 @@ const patienceMs = 600_000;
 
 /**
  * Calls `use` once the feeder plays all other machines. Stops the feeder and the last started node afterwards.
- * `nodeSettings` replace settings of the real node.
+ * `nodeSettings` replace settings of the real node. With `playsPrograms`, only the peers of the real node are nodes.
  */
 export async function inPlayedNetwork(
-  { quick, machines: wanted, program = join(root, 'services/node/dist/bundle.js'), nodeSettings = {} },
+  { quick, machines: wanted, program = join(root, 'services/node/dist/bundle.js'), nodeSettings = {}, playsPrograms },
   use,
 ) {
   const machines = quick ? 20 : wanted;
@@ -41,7 +41,7 @@ export async function inPlayedNetwork(
     // The node runs alone first, since its records are the model of all others.
     const { id, bundles } = await ownRecord(startNode());
     await node.stop();
-    const { storedBytes } = await askFeeder({ machines, ports, nodeId: id, bundles, authority });
+    const { storedBytes } = await askFeeder({ machines, ports, nodeId: id, bundles, authority, playsPrograms });
     const dataDir = settings.STARLING_DATA_DIR;
     return await use({ machines, storedBytes, folder, settings, dataDir, startNode, askFeeder });
   } finally {

@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { paths, type PeersResponse } from '@starling/contract';
+import type { NetworkOptions } from '../../../../services/network/src/library/api.ts';
 import { writeLeaf } from '../../../processes/integration/node-process.ts';
 import { createTestAuthority, type TestAuthority } from '../../../support/authority.ts';
 import { rulesOnSharedMachine } from './fleet.ts';
@@ -31,6 +32,7 @@ export interface RouterOptions {
 
 export const publicRange = '203.0.113';
 const seedNumbers = [1, 2];
+const seeds = seedNumbers.map((seed) => `${publicRange}.${seed}:9740`);
 
 export class Internet implements Segment {
   readonly namespace: Namespace;
@@ -107,7 +109,7 @@ export class Internet implements Segment {
         STARLING_ADVERTISE_IPS: 'auto',
         STARLING_TRUST_DIR: this.#folder,
         STARLING_RULES: join(this.#folder, 'rules.json'),
-        STARLING_SEEDS: seedNumbers.map((seed) => `${publicRange}.${seed}:9740`).join(),
+        STARLING_SEEDS: seeds.join(),
       },
     });
     this.#namespaces.push(host.namespace);
@@ -116,6 +118,16 @@ export class Internet implements Segment {
       mount --bind '${this.#folder}/resolv.conf' /etc/resolv.conf`);
     await host.start();
     return host;
+  }
+
+  /** Issues the certificate of a replica, and returns its options for a process in the namespace of the internet. */
+  async admitProgram(name: string, port: number): Promise<NetworkOptions> {
+    const certificateDir = join(this.#folder, name);
+    mkdirSync(certificateDir);
+    writeLeaf(certificateDir, await this.#authority.issue([`spiffe://starling/program/${name}`]));
+    const listen = `${publicRange}.254:${port}`;
+    const dataDir = join(certificateDir, 'data');
+    return { name, listen, seeds, certificateDir, trustDir: this.#folder, dataDir, ephemeral: true };
   }
 
   /** Returns the sorted names of a host's peers, or none if the host does not answer. No route leads to a host from outside. */
