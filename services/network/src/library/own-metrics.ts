@@ -10,7 +10,6 @@ import {
   sizeOfMetrics,
   snapshotLimits,
   type SnapshotMetric,
-  topicLimits,
   unitOfName,
 } from '@starling/gossip';
 import { type Scheduler, type Task, withDeadline } from '@starling/runtime';
@@ -118,10 +117,7 @@ export class OwnMetrics implements SnapshotSource {
   }
 
   onOmitted(metrics: readonly SnapshotMetric[], roomBytes: number): void {
-    const limit =
-      roomBytes === 0
-        ? `the program uses all ${topicLimits.topics} topics, and its metrics need one of them`
-        : `all metrics together must fit into ${snapshotLimits.series} series and ${roomBytes} compressed bytes`;
+    const limit = `all metrics together must fit into ${snapshotLimits.series} series and ${roomBytes} compressed bytes`;
     const errorOf = (metric: SnapshotMetric): Error => {
       const { series } = sizeOfMetrics([metric]);
       const count = series > snapshotLimits.series ? `more than ${snapshotLimits.series}` : series;
