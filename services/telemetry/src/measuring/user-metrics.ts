@@ -255,7 +255,7 @@ function addSource(
   const reason = outcome.reason ?? (omitted === undefined ? (text?.error ?? error) : `${omitted}: ${budgetText}`);
   // While a source has an error, a missing series is unknown and not gone.
   for (const [id, measurement] of reason === undefined && outcome.state === 'ok' ? [] : previous) {
-    if (owners.has(id) || counts.kept >= wholeBudget.series) continue;
+    if (owners.has(id) || series.has(id) || counts.kept >= wholeBudget.series) continue;
     series.set(id, { ...measurement, value: null, reason, original: undefined });
     owners.set(id, name);
     counts.kept += 1;
