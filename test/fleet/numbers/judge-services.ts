@@ -1,5 +1,6 @@
 /** Compares what Prometheus would hold with a service story: each series once, true, in time, evenly rising, and to its end. */
-import type { HeldSample, Round } from './play-services.ts';
+import { judgeServiceCharts } from './judge-service-charts.ts';
+import type { HeldSample, Round, ServiceTranscript } from './play-services.ts';
 import { queueLength, type Requests, type ServiceStory, type Source, totalsAt } from './service-story.ts';
 import type { Period } from './story.ts';
 import { overlaps } from './truth.ts';
@@ -20,7 +21,11 @@ interface Counter {
   readonly held: readonly { readonly round: Round; readonly samples: readonly HeldSample[] }[];
 }
 
-export function judgeServices(story: ServiceStory, rounds: readonly Round[]): string[] {
+export function judgeServices(story: ServiceStory, { rounds, charts }: ServiceTranscript): string[] {
+  return [...judgeRounds(story, rounds), ...judgeServiceCharts(story, charts)];
+}
+
+function judgeRounds(story: ServiceStory, rounds: readonly Round[]): string[] {
   return story.sources.flatMap((source) => {
     const own = rounds.map((round) => ({
       round,

@@ -1,12 +1,14 @@
 /**
  * Plays a service story on the virtual fleet, and writes down what Prometheus would hold. It scrapes as the chart sets it
- * up: each node, and the network through a balancer that picks a random node. This file judges nothing.
+ * up: each node, and the network through a balancer that picks a random node. At the end, it asks a node for
+ * the charts of the services. This file judges nothing.
  */
 import { readFileSync } from 'node:fs';
 import { Fleet } from '../rig/fleet.ts';
 import type { Machine } from '../rig/machine.ts';
 import { textFileFolder } from '../rig/node.ts';
 import { Dice } from '../search/dice.ts';
+import { askServiceCharts, type ServiceChart } from './service-charts.ts';
 import { registryOf } from './service-registry.ts';
 import { type ServiceStory, type Source, textAt } from './service-story.ts';
 import { collectorsOff, withOnlyFeatures } from './stage.ts';
@@ -23,6 +25,11 @@ export interface Round {
   /** The machine whose node has served the network. */
   readonly server: string;
   readonly samples: readonly HeldSample[];
+}
+
+export interface ServiceTranscript {
+  readonly rounds: readonly Round[];
+  readonly charts: readonly ServiceChart[];
 }
 
 const endpoint = readFileSync(
@@ -48,14 +55,14 @@ export function samplesOfPage(page: string): HeldSample[] {
   );
 }
 
-export async function playServices(story: ServiceStory): Promise<Round[]> {
+export async function playServices(story: ServiceStory): Promise<ServiceTranscript> {
   const dice = new Dice(story.seed + 3e6);
   const fleet = await Fleet.start({
     machines: story.machines.map((name) => ({ name })),
     seed: story.seed,
     warmUp: 0,
     settings: { STARLING_COLLECTORS_OFF: collectorsOff },
-    adapt: withOnlyFeatures([]),
+    adapt: withOnlyFeatures(['appMetrics', 'conditions', 'series']),
   });
   await fleet.run(20_000 + dice.between(0, 60_000));
   // Prometheus has been scraping before the story, so every node knows its pace.
@@ -92,7 +99,7 @@ export async function playServices(story: ServiceStory): Promise<Round[]> {
     }
     rounds.push({ second: second(), server: server.name, samples });
   }
-  return rounds;
+  return { rounds, charts: await askServiceCharts(fleet, startMs, story.machines[0] ?? '') };
 }
 
 function networkPageOf({ node }: Machine): string {

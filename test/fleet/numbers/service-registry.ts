@@ -1,6 +1,6 @@
 /** The registry of prom-client that a program of a service story has. */
 import { Gauge, Histogram, Registry } from 'prom-client';
-import { bucketBounds, countAt, durations, queueLength, type Source } from './service-story.ts';
+import { countAt, queueLength, type Source } from './service-story.ts';
 
 /** @param second returns the present second of the story */
 export function registryOf(source: Source, second: () => number): Registry {
@@ -11,10 +11,10 @@ export function registryOf(source: Source, second: () => number): Registry {
     ...common,
     name: 'request_seconds',
     labelNames: ['status'],
-    buckets: [...bucketBounds],
+    buckets: [...source.bounds],
     collect: () => {
       for (const requests of source.requests) {
-        const { status } = requests;
+        const { status, durations } = requests;
         const count = countAt(source, requests, second());
         for (let index = observed.get(status) ?? 0; index < count; index++)
           histogram.observe({ status }, durations[index % durations.length] ?? 0);

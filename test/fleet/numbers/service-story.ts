@@ -11,6 +11,7 @@ export interface Requests {
   /** The series exist from this time on. */
   readonly from: number;
   readonly perSecond: number;
+  readonly durations: readonly number[];
 }
 
 export interface Source extends Period {
@@ -21,6 +22,8 @@ export interface Source extends Period {
   /** After `stop`, Prometheus must have the last total. A text file stops together with its machine. */
   readonly end: 'stop' | 'crash' | 'removal';
   readonly requests: readonly Requests[];
+  /** The finite upper bounds of the histogram's buckets. */
+  readonly bounds: readonly number[];
   /** The number of series of the gauge `queue_length`. The highest number exceeds a snapshot. */
   readonly queues: number;
 }
@@ -41,8 +44,15 @@ export interface ServiceStory {
 }
 
 /** Every sum of these durations is exact. */
-export const durations = [0.0625, 0.25, 2] as const;
-export const bucketBounds = [0.1, 1] as const;
+const durationSets = [
+  [0.0625, 0.25, 2],
+  [0.03125, 0.03125, 0.0625, 0.5],
+  [0.5, 2, 2, 4],
+] as const;
+const boundSets = [
+  [0.1, 1],
+  [0.05, 0.3, 3],
+] as const;
 export const queuesBeyondSnapshot = 1_800;
 const seconds = 480;
 
@@ -52,6 +62,7 @@ export function countAt(source: Source, { from, perSecond }: Requests, second: n
 
 /** Returns the totals of one status by the ends of their series' names, such as `bucket{le="1"}`. */
 export function totalsAt(source: Source, requests: Requests, second: number): Record<string, number> {
+  const { durations } = requests;
   const count = countAt(source, requests, second);
   const counts = durations.map((duration, index) => ({
     duration,
@@ -59,7 +70,7 @@ export function totalsAt(source: Source, requests: Requests, second: number): Re
   }));
   const upTo = (bound: number): number => counts.reduce((sum, one) => sum + (one.duration <= bound ? one.count : 0), 0);
   return {
-    ...Object.fromEntries(bucketBounds.map((bound) => [`bucket{le="${bound}"}`, upTo(bound)])),
+    ...Object.fromEntries(source.bounds.map((bound) => [`bucket{le="${bound}"}`, upTo(bound)])),
     'bucket{le="+Inf"}': count,
     sum: counts.reduce((sum, one) => sum + one.duration * one.count, 0),
     count,
@@ -91,20 +102,22 @@ export function serviceStoryOf(seed: number): ServiceStory {
   const dice = new Dice(seed + 2e6);
   const sourceOf = (name: string, place: Source['place'], period: Period, end: Source['end']): Source => {
     const errorsFrom = period.from + dice.between(1, 200);
+    const errors = { status: '500', from: errorsFrom, perSecond: 2, durations: dice.pick(durationSets) };
     const requests = [
-      { status: '200', from: period.from, perSecond: dice.pick([4, 10]) },
-      ...(errorsFrom < period.to ? [{ status: '500', from: errorsFrom, perSecond: 2 }] : []),
+      { status: '200', from: period.from, perSecond: dice.pick([4, 10]), durations: dice.pick(durationSets) },
+      ...(errorsFrom < period.to ? [errors] : []),
     ];
-    return { name, place, ...period, end, requests, queues: dice.pick([1, 1, 1, 130]) };
+    return { name, place, ...period, end, requests, bounds: dice.pick(boundSets), queues: dice.pick([1, 1, 1, 130]) };
   };
   const rollout = dice.pick([dice.between(60, 330), dice.between(330, 350)]);
+  const overlap = dice.pick([dice.between(0, 20), dice.between(0, rollout - 5)]);
   const job = dice.between(20, 280);
   const fileEnd = dice.pick(['stop', 'removal'] as const);
   const filePeriod = { from: dice.between(5, 100), to: dice.pick([Infinity, dice.between(130, 350)]) };
   const file = sourceOf('backup', { machine: 'b' }, filePeriod, fileEnd);
   const sources = [
     sourceOf('shop-1', { service: 'shop' }, { from: 5, to: rollout }, dice.pick(['stop', 'stop', 'crash'] as const)),
-    sourceOf('shop-2', { service: 'shop' }, { from: rollout - dice.between(0, 20), to: Infinity }, 'stop'),
+    sourceOf('shop-2', { service: 'shop' }, { from: rollout - overlap, to: Infinity }, 'stop'),
     sourceOf('import', { service: 'import' }, { from: job, to: job + dice.pick([3, 10, 60]) }, 'stop'),
     dice.chance(0.03) ? { ...file, queues: queuesBeyondSnapshot } : file,
   ];
