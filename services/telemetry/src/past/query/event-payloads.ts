@@ -1,4 +1,26 @@
-/** The answer to a question about events, from which the asker computes a quantile or a share (PROTOCOL 7.12). */
+/**
+ * The answer to a question about events, from which the asker computes a quantile or a share (PROTOCOL 7.12).
+ *
+ * @clause 7.12 Questions about events
+ * A question of type 4 asks for numbers of events, because quantiles and shares of several members cannot be merged.
+ * Release 0.10.0 answers with the status 3.
+ *
+ *     type 4 of a question = list (at most 32) of: text label | text value | u8 is prefix
+ *                            | varint wanted size of the answer | the fields of type 1
+ *     type 4 of an answer  = text unit | varint doublings (at most 11) | list (at most 2,000) of: text name of a part
+ *                            | list (at most limit) of: line | line of the rest
+ *                            | list (at most 32) of: u8 reason | varint first step | varint steps
+ *     line                 = text name | varint series | list of: varint index of the part | values
+ *
+ * If the list in the question is empty, the member reads the series `METRIC_bucket`, and each value of their label
+ * `starling.bucket`, such as `0.25:0.5`, is a part. Otherwise it reads the rates of the metric. The part `in` then has the
+ * series that match the list, and the part `out` has all others. A value is the number of events in a step. The lines with
+ * the most events come first, and a rest of 0 series is absent. Until its answer has the wanted size, a member joins each
+ * two steps, and counts these `doublings`. The reasons keep the steps of the question.
+ *
+ * In the answers of the types 1 and 4, the unit `histogram` says that the member has buckets of the metric. For a rate or
+ * a share, the asker then asks for `METRIC_count`.
+ */
 import { Writer } from '@starling/gossip/format';
 import {
   decodeAnswer,
