@@ -7,6 +7,7 @@ export const parts = [
   'big-host',
   'requests',
   'series',
+  'quantile',
   'disk-writes',
   'page',
   'bounds',
