@@ -5,7 +5,8 @@ import { judgeServices } from './judge-services.ts';
 import { type HeldSample, playServices, type Round, type ServiceTranscript } from './play-services.ts';
 import { serviceStoryOf } from './service-story.ts';
 
-const story = serviceStoryOf(1);
+/** In this story no node is away, so the judge excuses nothing. */
+const story = serviceStoryOf(8);
 let transcript: ServiceTranscript;
 
 beforeAll(async () => {
@@ -16,7 +17,7 @@ it('Prometheus gets each series of a rollout, a short job and a text file once a
   expect(judgeServices(story, transcript)).toEqual([]);
 });
 
-it.each(Array.from({ length: isThorough ? 20 : 0 }, (_, index) => index + 2))(
+it.each(Array.from({ length: isThorough ? 20 : 0 }, (_, index) => index + 9))(
   'Prometheus and the charts get story %i',
   async (seed) => {
     expect(judgeServices(serviceStoryOf(seed), await playServices(serviceStoryOf(seed)))).toEqual([]);
