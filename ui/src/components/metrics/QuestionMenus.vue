@@ -55,14 +55,11 @@ const measure = computed(() =>
   ),
 );
 const isDerived = computed(() => props.question.quantile + props.question.share !== '');
-/** Starling knows how its own metrics combine, and a line of one series combines nothing. */
-const offersCombination = computed(
-  () =>
-    !isBuiltIn(props.question.metric) &&
-    !isDerived.value &&
-    props.question.by !== eachSeries &&
-    (listed.value?.series ?? 0) > 1,
-);
+/** Starling knows how its own metrics and the events of a histogram combine, and a line of one series combines nothing. */
+const offersCombination = computed(() => {
+  const isKnown = isBuiltIn(props.question.metric) || isDerived.value || listed.value?.isHistogram === true;
+  return !isKnown && props.question.by !== eachSeries && (listed.value?.series ?? 0) > 1;
+});
 const groupings = computed(() => [
   { value: 'machine', text: noun.value },
   ...labels.value.map(({ name }) => ({ value: groupingOfLabel(name), text: shortNameOf(name) })),

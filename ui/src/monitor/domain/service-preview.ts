@@ -86,11 +86,13 @@ async function askShare(ask: Ask, share: string, { selection }: Group): Promise<
   const fromMs = Date.parse(ofShares.from);
   const stepMs = 1_000 * ofShares.stepSeconds;
   const values = ofShares.lines[0]?.values ?? [];
-  // A minute may have ended between the two requests.
-  const rates = values.map((_, step) => {
-    const sinceMs = fromMs + step * stepMs - Date.parse(ofRates.from);
-    return ofRates.lines[0]?.values[Math.floor(sinceMs / (1_000 * ofRates.stepSeconds))] ?? 0;
-  });
+  // A minute may have ended between the two requests, and the steps of a share may be longer.
+  const rateStepAt = (step: number): number =>
+    Math.max(0, Math.round((fromMs + step * stepMs - Date.parse(ofRates.from)) / (1_000 * ofRates.stepSeconds)));
+  const rates = values.map(
+    (_, step) =>
+      countOf(ofRates.lines[0]?.values ?? [], ofRates, rateStepAt(step), rateStepAt(step + 1)) / ofShares.stepSeconds,
+  );
   const matching = rates.map((rate, step) => rate * (values[step] ?? 0));
   return {
     fromMs,

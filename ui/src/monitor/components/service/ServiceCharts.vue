@@ -17,6 +17,8 @@ import SeriesChart from '../../../components/metrics/SeriesChart.vue';
 
 const props = defineProps<{
   past: ServicePast;
+  /** The units and workloads of the service itself. The past of a check also has the services that these need. */
+  ownServices: readonly string[];
   range: ChartRange;
   timeWindow: HistoryWindow;
   bands: readonly PlotBand[];
@@ -30,10 +32,16 @@ const cursorMs = ref<number | null>(null);
 
 /** The page "Metrics" has the further metrics of an application. */
 const maxOwnMetrics = 4;
-const serviceFilter = (): string => filterOf('service', props.past.services);
-const ownMetrics = useMetricList(() => (props.past.services.length === 1 ? '' : null), serviceFilter).answer;
-const metrics = computed(() => (props.past.services.length === 1 ? (ownMetrics.value?.metrics ?? []) : []));
-const selection = computed(() => ({ filter: serviceFilter(), node: props.past.node }));
+const service = computed(() => {
+  const [first, second] = new Set(props.past.services.length === 1 ? props.past.services : props.ownServices);
+  return second === undefined ? first : undefined;
+});
+const selection = computed(() => ({ filter: filterOf('service', [service.value ?? '']), node: props.past.node }));
+const ownMetrics = useMetricList(
+  () => (service.value === undefined ? null : ''),
+  () => selection.value.filter,
+).answer;
+const metrics = computed(() => ownMetrics.value?.metrics ?? []);
 const requestCharts = computed(() => requestChartsOf(metrics.value, selection.value));
 const otherCharts = computed(() => [
   ...metrics.value

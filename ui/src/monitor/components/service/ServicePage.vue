@@ -195,6 +195,7 @@ const selectors = computed(() => {
       <ServiceCharts
         v-if="past && hasCharts"
         :past="{ ...past, changes: changes.own }"
+        :own-services="[...namesOf('unit'), ...namesOf('workload')].filter(Boolean).map(serviceNameOf)"
         :range="range"
         :time-window="timeWindow"
         :bands="bands"
