@@ -58,6 +58,10 @@ describe.skipIf(browserSkipReason !== '')(`The demo${browserSkipReason}`, () => 
         demo.output(),
       ).toEqual([title, title]);
 
+      await page.getByTestId('node-row').getByRole('link', { name: 'shop', exact: true }).click();
+      await page.getByRole('img', { name: /^Duration: .* p99 from .* to [\d.]+ s$/ }).waitFor({ timeout: deadlineMs });
+      await page.getByRole('img', { name: /^Errors: / }).waitFor();
+
       await paste(demo, 'starling doctor');
       await paste(demo, 'starling rules set filesystem-full --above 0.99');
       await paste(demo, `starling check add page ${demo.url}/ --every 5s`);

@@ -42,7 +42,7 @@ describe.skipIf(browserSkipReason !== '')(`The first screen of five pods${browse
 
   it.each([
     ['?page=settings', 'Add a pod'],
-    ['?incident=all', 'Incidents'],
+    ['?incident=all', 'What happened'],
   ])('calls the members pods on the page %s too', async (query, heading) => {
     const page = await open(query);
     await page.getByRole('heading', { name: heading, exact: true }).waitFor();

@@ -19,7 +19,7 @@ describe.skipIf(browserSkipReason !== '')(`A service with a histogram${browserSk
   let closeEditor: () => Promise<void>;
   beforeAll(async () => {
     const policyEditor = join(folder, 'editor.sock');
-    writeFileSync(policyFile, '');
+    writeFileSync(policyFile, 'checks:\n');
     [browser, shop, closeEditor] = await Promise.all([
       launchBrowser(),
       startStandIn({ nodes: 6, situation: 'shop', seed: 1, policyFile, policyEditor }),
@@ -60,14 +60,14 @@ describe.skipIf(browserSkipReason !== '')(`A service with a histogram${browserSk
     await page.getByRole('img', { name: /^Errors: of all requests from 0 % to 20(?:\.0)? %$/ }).waitFor();
     await page.getByRole('img', { name: /^Duration: p50 from 20\.7 ms .* p99 from 98\.3 ms to 2\.4\d s$/ }).waitFor();
     const titles = await page.getByTestId('chart').locator('.title strong').allInnerTexts();
-    expect(titles.slice(0, 4)).toEqual(['Requests', 'Errors', 'Duration', 'queue_length']);
+    expect(titles.slice(0, 4)).toEqual(['Requests', 'Errors', 'Duration', 'Response time']);
     await expectReadable(page);
 
     await page.getByRole('link', { name: 'Duration' }).click();
     await line(page, 'p99', /98\.3 ms\s*2\.4\d s/).waitFor();
     const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'CSV').click()]);
     expect(readFileSync(await download.path(), 'utf8')).toMatch(
-      /^time,"p50","p90","p99"\n.*Z,0\.0207\d,0\.0833\d,0\.0983\d\n/,
+      /^time,"p50","p90","p99",incomplete\n.*Z,0\.0207\d*,0\.0833\d*,0\.0983\d*,.*\n/,
     );
     await choose(page, 'Choose what gets a line', 'route');
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
@@ -80,8 +80,13 @@ describe.skipIf(browserSkipReason !== '')(`A service with a histogram${browserSk
   });
 
   it.each([
-    { query: '', threshold: '1000', minutes: 14, rule: /quantile: 0\.99\s+above: 1\s+over: 5m/ },
-    { query: '&by=none&share=status=5*', threshold: '10', minutes: 10, rule: /share:\W+status:\W+5\*\W+above: 0\.1\s/ },
+    { query: '', threshold: '1', minutes: 14, rule: 'quantile: 0.99, above: 1, over: 5m' },
+    {
+      query: '&by=none&share=status=5*',
+      threshold: '10',
+      minutes: 10,
+      rule: 'share: { status: [ 5* ] }, above: 0.1, over: 5m',
+    },
   ])(
     'gets a rule from the chart "$query", whose preview counts the events',
     async ({ query, threshold, minutes, rule }) => {
@@ -93,7 +98,7 @@ describe.skipIf(browserSkipReason !== '')(`A service with a histogram${browserSk
       await page.getByTestId('alert-outcome').getByText(`for ${minutes} min in all`).waitFor();
       await button(page, 'Add the rule').click();
       await page.getByTestId('alert-outcome').getByText('is added').waitFor();
-      expect(readFileSync(policyFile, 'utf8')).toMatch(rule);
+      expect(readFileSync(policyFile, 'utf8')).toContain(rule);
     },
   );
 });

@@ -104,7 +104,15 @@ function storeOf(all: readonly MadeUpSeries[]): SeriesStore {
     return Promise.resolve();
   };
   const file = { idleMinutesOf: () => 0 };
-  const series = new Set(all.map((one) => ({ ...one, id: metricId(one.entry), latest: {}, file })));
+  const series = new Set(
+    all.map((one) => ({
+      ...one,
+      entry: { ...one.entry, source: 'made-up' },
+      id: metricId(one.entry),
+      latest: {},
+      file,
+    })),
+  );
   return { opened: Promise.resolve(), capacity: 200, series, read, losses: new Losses() } as unknown as SeriesStore;
 }
 
