@@ -7,7 +7,7 @@ import {
   type SeriesMetricInfo,
   type SeriesResponse,
 } from '@starling/contract';
-import { isProgram, type NodeId, unitOfName } from '@starling/gossip';
+import { isProgram, type NodeId } from '@starling/gossip';
 import {
   type ChartRequest,
   collect,
@@ -28,7 +28,7 @@ import { addUpEvents, restOfEvents } from './event-lines.ts';
 import { decodeEventsAnswer, type EventLine, type EventsAnswer, shareParts, stepsAfter } from './event-payloads.ts';
 import { incompleteSpansOf, maxSpans } from './incomplete.ts';
 import { hashOfName } from './lines.ts';
-import { titleOfMetric } from './metric-traits.ts';
+import { titleOfMetric, unitOfHistogram } from './metric-traits.ts';
 import { type EventsQuestion, histogramUnit } from './payloads.ts';
 import { cutRange, endOfRange, type TimeRange } from './query-time.ts';
 import { networkTimeMs } from './replicated-series.ts';
@@ -191,5 +191,5 @@ function describeResult(name: string, wanted: EventsFunction): SeriesMetricInfo 
   const title = titleOfMetric(name);
   return 'share' in wanted
     ? { name: `${name}:ratio`, title: `Share of ${wanted.share} in ${title}`, unit: '1', combine: 'mean' }
-    : { name, title: `${percentileName(wanted.quantile)} of ${title}`, unit: unitOfName(name), combine: 'mean' };
+    : { name, title: `${percentileName(wanted.quantile)} of ${title}`, unit: unitOfHistogram(name), combine: 'mean' };
 }

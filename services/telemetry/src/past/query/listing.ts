@@ -1,7 +1,7 @@
 /** Lists metrics with their labels, for the search: on one machine, and for the answers of many machines. */
 import { bucketLabel, bucketSuffix, groupBy, type ListedSeriesMetric, replicaNumberLabel } from '@starling/contract';
-import { limits, unitOfName } from '@starling/gossip';
-import { describeMetric, titleOfMetric } from './metric-traits.ts';
+import { limits } from '@starling/gossip';
+import { describeMetric, titleOfMetric, unitOfHistogram } from './metric-traits.ts';
 import {
   encodeListAnswer,
   type ListAnswer,
@@ -88,7 +88,7 @@ export function mergeListings(answers: readonly ListAnswer[]): { metrics: Listed
     const labels = parts.flatMap((part) => part.labels).filter((label) => !hidden.includes(label.name));
     return {
       ...(isHistogram
-        ? { ...describeMetric(name, unitOfName(name), 'mean'), isHistogram }
+        ? { ...describeMetric(name, unitOfHistogram(name), 'mean'), isHistogram }
         : describeMetric(name, parts[0].unit)),
       labels: mergeLabels(labels).map((label) => withFewValues(label, questionLimits.labelValues)),
       machines: new Set(parts.map(({ machine }) => machine)).size,
