@@ -3,18 +3,16 @@
  * question of a chart. Ten idle nodes with about 200 series then run beside ten nodes of the last release, or of
  * `--program`: once on hosts with custom metrics, and once in pods beside other pods.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAuthority } from '../../services/cli/src/authority/authority.ts';
 import { root } from '../../scripts/setup.ts';
-import { SeriesRecorder } from '../../services/telemetry/src/past/store/series-recorder.ts';
-import { SeriesStore } from '../../services/telemetry/src/past/store/series-store.ts';
-import { blockFilesIn } from '../../services/node/src/block-files.ts';
 import { cluster } from './bench-node.mjs';
 import { canCountBytes, runContestant } from './idle.mjs';
 import { prepareNode, RealNode } from './scale/real-node.mjs';
+import { storeDay } from './stored-day.ts';
 
 const metric = 'bench.memory.usage';
 const storedSeries = 200;
@@ -34,28 +32,16 @@ export async function measure(options) {
 }
 
 /** The services of each machine have other sizes, so that the chart needs the second round of questions. */
-async function storeDay(dataDir, machine) {
-  mkdirSync(dataDir, { recursive: true, mode: 0o700 });
-  const store = new SeriesStore(blockFilesIn(dataDir));
-  await store.opened;
-  const recorder = new SeriesRecorder();
+function storeServices(dataDir, machine) {
   const metrics = Array.from({ length: storedSeries }, (_, i) => ({
     name: metric,
     attributes: { service: `service-${(i + 3 * machine) % storedSeries}` },
     unit: 'By',
     type: 'gauge',
   }));
-  const endMs = Date.now();
-  for (let wallMs = endMs - 1_440 * minuteMs; wallMs < endMs; wallMs += minuteMs) {
-    const readings = metrics.map((one, i) => ({
-      metric: one,
-      value: 1e6 * (i + 1) * (1 + Math.random()),
-      source: 'bench',
-    }));
-    store.record(recorder.measure(readings, wallMs), true, { wallMs, monotonicMs: wallMs });
-    if (wallMs % (100 * minuteMs) < minuteMs) await store.settled();
-  }
-  await store.close();
+  return storeDay(dataDir, () =>
+    metrics.map((one, i) => ({ metric: one, value: 1e6 * (i + 1) * (1 + Math.random()), source: 'bench' })),
+  );
 }
 
 async function measureChart(machines, requests) {
@@ -64,7 +50,7 @@ async function measureChart(machines, requests) {
   try {
     const authority = await openAuthority(folder, cluster);
     const seeds = [];
-    for (const variant of [0, 1]) await storeDay(join(folder, `day-${variant}`), variant);
+    for (const variant of [0, 1]) await storeServices(join(folder, `day-${variant}`), variant);
     for (let i = 0; i < machines; i++) {
       const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: seeds.slice(0, 3) });
       seeds.push(options.settings.STARLING_LISTEN);
