@@ -18,12 +18,13 @@ const goalsMs = { time: 1_000, stall: 250 };
  * @property {string} name
  * @property {() => Promise<{ clientCpuMs?: number } | void>} open Rejects if the door does not give its expected answer.
  * @property {boolean} [awaitsMachines] Whether the door waits until its deadline, because played machines never answer.
+ * @property {boolean} [awaitsWindow] Whether the door waits for the window of a rule, so that only its stall has a goal.
  */
 
 export async function measure(options) {
   const figures = [];
   for (const machines of options.quick ? [smallNetwork] : [smallNetwork, options.machines])
-    figures.push(...figuresOf(await inSite({ ...options, quick: false, machines }, timeDoors), machines));
+    figures.push(...figuresOfTimings(await inSite({ ...options, quick: false, machines }, timeDoors), machines));
   return figures;
 }
 
@@ -43,36 +44,44 @@ async function timeDoors(site) {
   return timings;
 }
 
-/** The CPU times of the node and of the gateway include their other work, such as gossip. */
-export async function timeDoor({ name, open, awaitsMachines = false }, { node, gateway }) {
+/**
+ * The CPU times of the node and of the gateway include their other work, such as gossip.
+ * @param {Door} door
+ * @param {{ node: import('./scale/real-node.mjs').RealNode, gateway?: { pid: number } }} site
+ */
+export async function timeDoor({ open, ...door }, { node, gateway }) {
+  const servers = Object.entries({ node, ...(gateway && { gateway }) });
   await node.takeLongestTurnMs();
-  const before = { atMs: performance.now(), node: cpuMsOf(node.pid), gateway: cpuMsOf(gateway.pid) };
+  const beforeMs = servers.map(([, { pid }]) => cpuMsOf(pid));
+  const startMs = performance.now();
   const { clientCpuMs = 0, error } = (await open().catch((cause) => ({ error: cause.message }))) ?? {};
-  const wallMs = performance.now() - before.atMs;
-  const cpuMs = {
-    node: cpuMsOf(node.pid) - before.node,
-    gateway: cpuMsOf(gateway.pid) - before.gateway,
-    client: clientCpuMs,
-  };
-  return { name, awaitsMachines, error, wallMs, cpuMs, stallMs: await node.takeLongestTurnMs(), load: loadavg()[0] };
+  const wallMs = performance.now() - startMs;
+  const serversMs = Object.fromEntries(servers.map(([name, { pid }], i) => [name, cpuMsOf(pid) - beforeMs[i]]));
+  const cpuMs = { ...serversMs, client: clientCpuMs };
+  return { ...door, error, wallMs, cpuMs, stallMs: await node.takeLongestTurnMs(), load: loadavg()[0] };
 }
 
-function figuresOf(timings, machines) {
+/**
+ * @param {object[]} timings The results of `timeDoor`.
+ * @param {number | string} size The number of machines, or another size with its unit.
+ * @returns {import('./verdict.mjs').Figure[]}
+ */
+export function figuresOfTimings(timings, size) {
   const timeOf = ({ name, error, wallMs, cpuMs, load }, atMost) => {
     const parts = Object.entries(cpuMs).map(([part, ms]) => `${part} ${Math.round(ms)}`);
     const from = error ?? `ms of CPU: ${parts.join(', ')}; load ${load.toFixed(1)}`;
-    return { name: `${name} among ${machines}`, value: error ? Infinity : wallMs, unit: 'ms', atMost, from };
+    return { name: `${name} among ${size}`, value: error ? Infinity : wallMs, unit: 'ms', atMost, from };
   };
   const waiting = timings.filter(({ awaitsMachines }) => awaitsMachines);
   const others = timings.filter(({ awaitsMachines }) => !awaitsMachines);
   const stalls = timings.map(({ name, stallMs }) => ({
-    name: `longest stall from ${name} among ${machines}`,
+    name: `longest stall from ${name} among ${size}`,
     value: stallMs,
     unit: 'ms',
     atMost: goalsMs.stall,
   }));
   return [
-    ...slowestFirst(others.map((timing) => timeOf(timing, goalsMs.time))),
+    ...slowestFirst(others.map((timing) => timeOf(timing, timing.awaitsWindow ? Infinity : goalsMs.time))),
     ...waiting.map((timing) => timeOf({ ...timing, name: `${timing.name}, without answers,` }, Infinity)),
     ...slowestFirst(stalls),
   ];
