@@ -166,7 +166,7 @@ export const stages: readonly Stage[] = [
     name: 'bench',
     isInGate: false,
     hangMinutes: 30,
-    tools: [...hostTools, 'chromium', 'serf'],
+    tools: [...hostTools, 'chromium', 'nats-server', 'promtool', 'serf'],
     steps: [{ projects: ['long-processes'], filters: ['bench/parts'] }],
   },
   {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { nodeProgram } from '../processes/integration/node-process.ts';
+import type { Row } from './comparison.ts';
 import { parts } from './parts.mjs';
 
 it.for(parts)('the part %s of the benchmark runs and returns figures', async (part, test) => {
@@ -15,11 +16,15 @@ it.for(parts)('the part %s of the benchmark runs and returns figures', async (pa
   // Some parts measure more if they get a second program, for which today's node stands in.
   const args = ['test/bench/run.mjs', '--quick', '--only', part, '--program', nodeProgram, '--json', file];
   const { stdout } = await promisify(execFile)(process.execPath, args, { signal: test.signal });
-  const obstacle = /^ {2}skipped: (.+)$/m.exec(stdout)?.[1];
+  const obstacle = /^ {2}(?:skipped: |.+: (?=without \S+, because))(.+)$/m.exec(stdout)?.[1];
   test.skip(obstacle !== undefined, obstacle);
 
-  const { figures } = JSON.parse(readFileSync(file, 'utf8')) as { figures: { name: string; value: number | null }[] };
+  const { figures } = JSON.parse(readFileSync(file, 'utf8')) as { figures: { value: number | null; row?: Row }[] };
   expect(figures).not.toEqual([]);
   // JSON has null in place of NaN and Infinity.
   expect(figures.filter(({ value }) => value === null)).toEqual([]);
+  // Each contender delivers the series that its programs have, and no others.
+  if (part === 'telemetry')
+    for (const { delivered } of figures.flatMap(({ row }) => Object.values(row?.results ?? {})))
+      expect(delivered).toBe(1);
 });

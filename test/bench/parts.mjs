@@ -1,5 +1,9 @@
+import { existsSync } from 'node:fs';
+
 /** The parts of the benchmark, in their order; each is a file here. */
 export const parts = [
+  'telemetry',
+  'demo',
   'quic',
   'delivery',
   'idle',
@@ -20,6 +24,13 @@ export const parts = [
   'join',
   'scale',
   'doors',
+  'service-doors',
   'starved',
   'peers',
 ];
+
+/** @param {string} part */
+export function moduleOfPart(part) {
+  const typed = new URL(`${part}.ts`, import.meta.url);
+  return (existsSync(typed) ? typed : new URL(`${part}.mjs`, import.meta.url)).href;
+}

@@ -5,21 +5,36 @@
  * `--quick` runs each part for a moment: it shows that the part works, and its figures mean nothing.
  * For `join`, `scale` and `doors`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
  * For `idle`, `series` and `big-host`, that bundle runs beside the present build. For `outage`, `--profiles DIR` saves CPU profiles.
- * For `peers`, `--trials lone,cpu` runs some trials, `--members 3,64` and `--bytes 130,1024` set their sizes, and `--profiles` works too.
+ * For `telemetry` and `peers`, `--trials live,cpu` runs some trials, and `--members 3,64`, `--series 128` and `--bytes 130,1024`
+ * set their sizes. For these parts and `demo`, `--rounds 5` takes the median of more rounds, and `--profiles` works too.
+ * `--ratios all` measures only the headline ratios, beside the fastest peers, and `--ratios live,rate` some of them.
  * Each part also runs on the last release, unless `--no-baseline` or `--quick` is given. Only a regression fails the run.
  */
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { requireBuild } from '../../scripts/build.ts';
 import { buildCodeCache } from '../../scripts/code-cache.ts';
 import { fail, requirePackages, root } from '../../scripts/setup.ts';
 import { lastRelease } from '../processes/compatibility/releases.ts';
 import { buildLastRelease, measureLastRelease } from './last-release.mjs';
-import { parts } from './parts.mjs';
+import { moduleOfPart, parts } from './parts.mjs';
 import { comparisons } from './peers/figures.mjs';
+import { describeRatios } from './ratio-table.ts';
+import { telemetryTrials } from './telemetry.ts';
 import { describeFigure, isRegression } from './verdict.mjs';
+
+const allTrials = [...telemetryTrials, ...Object.keys(comparisons)];
+/** The trials that give the headline ratios, with their parts. */
+const partsOfRatios = {
+  live: 'telemetry',
+  scraped: 'telemetry',
+  rate: 'peers',
+  cpu: 'peers',
+  lone: 'peers',
+  demo: 'demo',
+};
 
 const { only, json, hasBaseline, ...partOptions } = options();
 requirePackages();
@@ -32,7 +47,7 @@ const machine = `${cpus()[0]?.model ?? 'unknown processor'}, ${cpus().length} co
 process.stdout.write(`\n${machine}\n`);
 const figures = [];
 for (const part of only) {
-  const { measure, statesOwnBaseline = false } = await import(`./${part}.mjs`);
+  const { measure, statesOwnBaseline = false } = await import(moduleOfPart(part));
   process.stdout.write(`\n${part} ...\n`);
   const baselines = hasBaseline && !statesOwnBaseline ? await measureLastRelease(part, partOptions) : [];
   for (const measured of await measure({ ...partOptions, releasedProgram })) {
@@ -43,6 +58,8 @@ for (const part of only) {
     if (!figure.isUnlisted) process.stdout.write(`  ${describeFigure(figure)}\n`);
   }
 }
+const comparedFigures = figures.filter(({ row }) => row !== undefined);
+if (comparedFigures.length > 0) process.stdout.write(`\n${describeRatios(comparedFigures)}`);
 const over = figures.filter(({ value, atMost }) => value > atMost).length;
 const compared = figures.filter(({ baseline }) => baseline !== undefined).length;
 const worse = figures.filter(isRegression).length;
@@ -62,7 +79,10 @@ function options() {
         machines: { type: 'string', default: '1000' },
         program: { type: 'string' },
         profiles: { type: 'string' },
-        trials: { type: 'string', default: Object.keys(comparisons).join() },
+        ratios: { type: 'string' },
+        trials: { type: 'string' },
+        rounds: { type: 'string', default: '3' },
+        series: { type: 'string' },
         members: { type: 'string' },
         bytes: { type: 'string', default: '130' },
         quick: { type: 'boolean', default: false },
@@ -73,17 +93,38 @@ function options() {
     if (!(length > 0 && length <= 60)) fail(`--minutes ${values.minutes}: expected a number above 0 and at most 60.`);
     return {
       ...values,
-      only: readChoices('part', values.only?.split(',') ?? parts, parts),
-      trials: readChoices('trial', values.trials.split(','), Object.keys(comparisons)),
+      ...(values.ratios === undefined ? readSelection(values) : readRatios(values)),
+      rounds: values.quick ? 1 : readWholeNumber('rounds', values.rounds, 1, 25),
+      profiles: values.profiles && resolve(values.profiles),
+      series: values.series?.split(',').map((text) => readWholeNumber('series', text, 1, 5_000)),
       minutes: length,
       machines: readWholeNumber('machines', values.machines, 20, 20_000),
       members: values.members?.split(',').map((text) => readWholeNumber('members', text, 3, 64)),
       bytes: values.bytes.split(',').map((text) => readWholeNumber('bytes', text, 8, 8_192)),
-      hasBaseline: !values.quick && !values['no-baseline'],
+      hasBaseline: !values.quick && !values['no-baseline'] && values.ratios === undefined,
     };
   } catch (error) {
     return fail(error.message);
   }
+}
+
+/** `field` says which peers take part: all peers, the fastest peers, or only the rivals of the goals. */
+function readSelection({ only, trials }) {
+  const chosenTrials = readChoices('trial', trials?.split(',') ?? allTrials, allTrials);
+  const trialsOfParts = { telemetry: telemetryTrials, peers: Object.keys(comparisons) };
+  const hasWork = (part) => trialsOfParts[part]?.some((trial) => chosenTrials.includes(trial)) ?? true;
+  const chosenParts = readChoices('part', only?.split(',') ?? parts, parts).filter(hasWork);
+  if (chosenParts.length === 0) fail(`--trials ${trials}: the part ${only} has no such trial.`);
+  return { only: chosenParts, trials: chosenTrials, field: 'all' };
+}
+
+function readRatios({ ratios, only, trials }) {
+  if (only !== undefined || trials !== undefined)
+    fail('--ratios chooses the parts and trials: omit --only and --trials.');
+  const known = Object.keys(partsOfRatios);
+  const chosen = readChoices('ratio', ratios === 'all' ? known : ratios.split(','), known);
+  const chosenParts = new Set(chosen.map((trial) => partsOfRatios[trial]));
+  return { only: [...chosenParts], trials: chosen, field: ratios === 'all' ? 'fastest' : 'rivals' };
 }
 
 function readChoices(subject, chosen, known) {

@@ -1,7 +1,7 @@
 /** `npm run bench` judges its figures rightly, and every part loads. parts.long.test.ts runs the parts. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { parts } from './parts.mjs';
+import { moduleOfPart, parts } from './parts.mjs';
 import { describeFigure, isRegression } from './verdict.mjs';
 
 it.each([
@@ -29,7 +29,7 @@ it('the part doors has a request for every route, arguments for every command, a
 
 it('every part of the benchmark finds all that it imports', () => {
   // Unlike vitest, Node.js refuses a module that imports a missing name.
-  const script = parts.map((name, i) => `import { measure as part${i} } from './test/bench/${name}.mjs';`).join('\n');
+  const script = parts.map((name, i) => `import { measure as part${i} } from '${moduleOfPart(name)}';`).join('\n');
   const run = spawnSync(process.execPath, ['--input-type=module', '--eval', script], { encoding: 'utf8' });
   expect(run.status, run.stderr).toBe(0);
 });

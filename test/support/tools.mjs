@@ -44,6 +44,7 @@ const tools = {
   ip: { apt: 'iproute2' },
   'mkfs.ext4': { apt: 'e2fsprogs' },
   'mkfs.xfs': { apt: 'xfsprogs' },
+  'nats-server': { unpack: 'nats-server' },
   nft: { apt: 'nftables' },
   nginx: { unpack: 'nginx' },
   ntfy: { conda: 'ntfy=2.21.0' },

@@ -4,17 +4,20 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { inNamespace } from '../idle.mjs';
-import { cpuMsOf, readProc } from '../proc.mjs';
+import { cpuMsOf, loopbackBytesOf } from '../proc.mjs';
+import { profilerSettings } from '../profiles.ts';
 
-const program = join(import.meta.dirname, 'member.mjs');
 const answerTimeoutMs = 120_000;
 
 export const nameOf = (index) => `member-${index}`;
 export const hostOf = (index) => `127.0.0.${index + 1}`;
 
+export const goProgramIn = (installation) => join(installation, 'go-gossipsub');
+
 export class Group {
-  /** @type {{ child: import('node:child_process').ChildProcess, address?: string, pid?: number }[]} */
+  /** @type {{ child: import('node:child_process').ChildProcess, answers: import('node:readline').Interface, address?: string, pid?: number, serverPid?: number }[]} */
   members = [];
   #options;
   #namespace;
@@ -22,7 +25,7 @@ export class Group {
   #secret = randomBytes(32).toString('base64');
   #round = 0;
 
-  /** @param {{ contender: string, installation: string, favours: 'cost' | 'delay', profiles?: string }} options */
+  /** @param {{ contender: string, installation: string, title: string, favours: 'cost' | 'delay', profiles?: string }} options */
   constructor(options) {
     this.contender = options.contender;
     this.#options = options;
@@ -42,33 +45,38 @@ export class Group {
   }
 
   async startMember(index) {
-    const { profiles, ...options } = this.#options;
+    const { profiles, title, ...options } = this.#options;
     const name = nameOf(index);
     const enter = [`--target=${this.#namespace.pid}`, '--user', '--net', '--preserve-credentials'];
-    const isProfiled = profiles !== undefined && this.contender === 'starling';
-    const flags = isProfiled ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
-    const child = spawn('nsenter', [...enter, process.execPath, ...flags, program], {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    const command = this.contender.startsWith('go-')
+      ? [goProgramIn(options.installation)]
+      : [process.execPath, join(import.meta.dirname, 'member.mjs')];
+    // The first two members are the seeds.
+    const isProfiled = this.contender === 'starling' && index === 2;
+    const child = spawn('nsenter', [...enter, ...command], {
+      env: { ...process.env, ...(isProfiled && profilerSettings(profiles, title)) },
+      stdio: ['pipe', 'pipe', 'inherit'],
     });
     const earlier = this.members.filter((_, other) => other !== index).map(({ address }) => address);
-    this.members[index] = { child };
+    this.members[index] = { child, answers: createInterface(child.stdout) };
     const place = { index, name, host: hostOf(index), folder: join(this.#folder, name), earlier, secret: this.#secret };
     Object.assign(this.members[index], await this.ask(index, 'open', { ...options, ...place }));
   }
 
   /** Runs a command of member.mjs. */
   ask(index, command, argument) {
-    const { child } = this.members[index];
+    const { child, answers } = this.members[index];
     return new Promise((resolve, reject) => {
       const fail = (what) => reject(new Error(`${nameOf(index)} of ${this.contender} ${what} during "${command}"`));
       const timer = setTimeout(() => fail('did not answer'), answerTimeoutMs).unref();
       const onExit = () => fail('ended');
-      child.once('exit', onExit).once('message', ({ result }) => {
+      child.once('exit', onExit);
+      answers.once('line', (line) => {
         clearTimeout(timer);
         child.off('exit', onExit);
-        resolve(result);
+        resolve(JSON.parse(line).result);
       });
-      child.send({ command, argument });
+      child.stdin.write(`${JSON.stringify({ command, argument })}\n`);
     });
   }
 
@@ -89,8 +97,8 @@ export class Group {
 
   /** Returns the CPU time of all members, and the bytes of all packets with their IP headers. */
   usage() {
-    const [, bytes] = /lo:\s*(\d+)/.exec(readProc(this.#namespace.pid, 'net/dev'));
-    return { cpuMs: this.members.reduce((sum, { pid }) => sum + cpuMsOf(pid), 0), bytes: Number(bytes) };
+    const pids = this.members.flatMap(({ pid, serverPid }) => (serverPid === undefined ? pid : [pid, serverPid]));
+    return { cpuMs: pids.reduce((sum, pid) => sum + cpuMsOf(pid), 0), bytes: loopbackBytesOf(this.#namespace.pid) };
   }
 
   usageSince(before) {
@@ -112,6 +120,6 @@ export class Group {
 async function end({ child }) {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const exited = once(child, 'exit');
-  if (child.connected) child.disconnect();
+  child.stdin.end();
   await exited;
 }

@@ -1,11 +1,16 @@
-/** The process of one member. It runs the same commands on each contender, and answers each command once. */
+/**
+ * The process of one member. It runs the same commands on each contender. Each line of the input is a command, and each line
+ * of the output is an answer. The member in `go-gossipsub` does the same in Go.
+ */
 import { randomBytes } from 'node:crypto';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * @typedef {object} Member
  * @property {string} address What later members get in `earlier`.
  * @property {number} pid The process whose CPU time counts.
+ * @property {number} [serverPid] A server that this member has started for all members.
  * @property {(bytes: Uint8Array) => Promise<unknown>} send Sends a message to all members.
  * @property {(name: string, bytes: Uint8Array) => Promise<unknown>} [keep] Publishes a lasting value.
  * @property {(bytes: Uint8Array) => Promise<unknown>} [change] Changes a value. A contender without values sends a message.
@@ -49,7 +54,7 @@ const commands = {
     self = index;
     const { open } = await import(`./${contender}.mjs`);
     member = await open({ ...options, onMessage });
-    return { address: member.address, pid: member.pid };
+    return { address: member.address, pid: member.pid, serverPid: member.serverPid };
   },
 
   begin(next) {
@@ -93,5 +98,9 @@ const commands = {
   },
 };
 
-process.on('message', async ({ command, argument }) => process.send({ result: await commands[command](argument) }));
-process.on('disconnect', () => process.exit(0));
+createInterface(process.stdin)
+  .on('line', async (line) => {
+    const { command, argument } = JSON.parse(line);
+    console.log(JSON.stringify({ result: await commands[command](argument) }));
+  })
+  .on('close', () => process.exit(0));

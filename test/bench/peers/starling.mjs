@@ -5,11 +5,16 @@ import { pathToFileURL } from 'node:url';
 
 const topic = 'events';
 
-/** @type {import('./member.mjs').OpenMember} */
-export async function open({ host, installation, folder, onMessage }) {
+/** @param {{ host: string, installation: string, folder: string }} options */
+export async function joinNetwork({ host, installation, folder }) {
   const library = createRequire(join(installation, 'package.json')).resolve('starling-telemetry/network');
   const { startNetwork } = await import(pathToFileURL(library).href);
-  const network = await startNetwork({ dir: folder, listen: `${host}:9740` });
+  return startNetwork({ dir: folder, listen: `${host}:9740` });
+}
+
+/** @type {import('./member.mjs').OpenMember} */
+export async function open({ onMessage, ...options }) {
+  const network = await joinNetwork(options);
   network.onBroadcast(
     topic,
     ({ value }) => onMessage(value),

@@ -3,21 +3,23 @@
  * The groups take turns where they would compete for the CPU, and otherwise run at the same time.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { quantile } from '../fleet.mjs';
+import { median, medianValues } from '../comparison.ts';
 import { nameOf } from './group.mjs';
+import { searchRate } from './rate-search.ts';
 
 const deadlineMs = 1_000;
 const minShareInTime = 0.99;
 const steadyDeliveriesPerSecond = 960;
-/** Far above what any contender reaches. It ends the search for the highest rate. */
-const maxDeliveriesPerSecond = 1_000_000;
 
 const sum = (values) => values.reduce((total, value) => total + value, 0);
-const median = (values) =>
-  quantile(
-    values.toSorted((a, b) => a - b),
-    0.5,
-  );
+
+/** Lets the groups take turns for some rounds. Returns the medians of each group. `measure` also gets its last values. */
+async function alternate(groups, rounds, measure) {
+  const results = groups.map(() => []);
+  for (let round = 0; round < rounds; round++)
+    for (const [i, group] of groups.entries()) results[i].push(await measure(group, results[i].at(-1)));
+  return results.map(medianValues);
+}
 
 /** Every member sends at the same rate. Returns the deliveries, the share of the offered ones in time, and the costs. */
 async function offer(group, { deliveriesPerSecond, ...load }) {
@@ -30,7 +32,7 @@ async function offer(group, { deliveriesPerSecond, ...load }) {
   const usage = group.usageSince(before);
   const delaysMs = await group.delaysMs();
   const shareInTime = delaysMs.filter((delayMs) => delayMs <= deadlineMs).length / offered;
-  return { ...usage, deliveries: delaysMs.length, offered, shareInTime };
+  return { ...usage, deliveries: delaysMs.length, offered, shareInTime, delaysMs };
 }
 
 /** Waits until an overloaded group has delivered its backlog. */
@@ -61,41 +63,31 @@ async function lone(groups, { bytes, quick }) {
   return lastMs.map((values) => ({ delay: median(values) }));
 }
 
-/** Doubles the rate until too few messages arrive in time, and then halves the remaining range three times. */
-async function rate(groups, { bytes, quick }) {
-  const results = [];
-  for (const group of groups) {
+/** The first round searches in wide steps, and each later round begins at the group's last result. */
+function rate(groups, { bytes, quick, rounds }) {
+  return alternate(groups, rounds, async (group, last) => {
     const isSustained = async (deliveriesPerSecond) => {
       const { shareInTime } = await offer(group, { deliveriesPerSecond, bytes, durationMs: quick ? 500 : 4_000 });
       if (shareInTime < minShareInTime) await drain(group);
       return shareInTime >= minShareInTime;
     };
-    // This round warms the code up.
-    await isSustained(steadyDeliveriesPerSecond);
-    let low = 0;
-    let high = steadyDeliveriesPerSecond;
-    const limit = quick ? high : maxDeliveriesPerSecond;
-    for (; high <= limit && (await isSustained(high)); high *= 2) low = high;
-    for (let step = 0; step < (quick ? 0 : 3); step++) {
-      const middle = (low + high) / 2;
-      if (await isSustained(middle)) low = middle;
-      else high = middle;
-    }
-    results.push({ rate: low });
-  }
-  return results;
+    const start = steadyDeliveriesPerSecond;
+    if (quick) return { rate: await searchRate(isSustained, { start, factor: 2, max: start }) };
+    if (last?.rate > 0) return { rate: await searchRate(isSustained, { start: last.rate, factor: 1.2 }) };
+    // This offer warms the code up.
+    await isSustained(start);
+    return { rate: await searchRate(isSustained, { start: 4 * start, factor: 2 }) };
+  });
 }
 
-async function cpu(groups, { bytes, quick }) {
+async function cpu(groups, { bytes, quick, rounds }) {
   const load = { deliveriesPerSecond: steadyDeliveriesPerSecond, bytes };
-  const results = [];
-  for (const group of groups) {
-    // This round warms the code up.
-    await offer(group, { ...load, durationMs: quick ? 0 : 10_000 });
-    const { cpuMs, deliveries, offered } = await offer(group, { ...load, durationMs: quick ? 500 : 15_000 });
-    results.push({ cpu: cpuMs / deliveries, delivered: deliveries / offered });
-  }
-  return results;
+  // These offers warm the code up.
+  for (const group of groups) await offer(group, { ...load, durationMs: quick ? 0 : 10_000 });
+  return alternate(groups, rounds, async (group) => {
+    const { cpuMs, deliveries, offered, delaysMs } = await offer(group, { ...load, durationMs: quick ? 500 : 10_000 });
+    return { cpu: cpuMs / deliveries, delay: median(delaysMs), delivered: deliveries / offered };
+  });
 }
 
 /** Each member keeps 32 values that total 8 kB. One value has 8 bytes, and changes every 1.2 s. */
