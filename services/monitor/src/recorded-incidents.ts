@@ -1,6 +1,6 @@
 /** Derives incidents from another node's published history, to cover the time in which this node was not running. */
 import { type NodeStatus, printable } from '@starling/contract';
-import { type Finding, incidentIdOf } from '@starling/monitor/api';
+import { factsOf, type Finding, incidentIdOf } from '@starling/monitor/api';
 import { isAbsence } from './core/findings/finding-kinds.ts';
 import { ruleOf } from './core/rules/overflow.ts';
 import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.ts';
@@ -59,6 +59,8 @@ export function recordedIncidents(
  * down.
  */
 export function isSameProblem(a: Finding, b: Finding): boolean {
+  // The history of a node has its condition about a whole service as a condition of that node.
+  if (a.id === b.id && factsOf(a).ofService !== undefined) return true;
   return a.key === b.key || (isAbsence(a) && isAbsence(b) && a.cause !== 'silent');
 }
 

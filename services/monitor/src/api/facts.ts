@@ -13,6 +13,13 @@ export interface Facts {
   readonly thresholdText?: string;
   /** Set if the threshold limits the increase of a counter, and not its rate. */
   readonly thresholdOf?: 'increase';
+  /** The service whose replicas a rule has evaluated together. */
+  readonly ofService?: string;
+  /** The further parameters of the chart that shows the value of such a rule. `filter` is absent if no chart can show it. */
+  readonly filter?: string;
+  readonly quantile?: string;
+  readonly share?: string;
+  readonly combine?: 'sum';
   /** Set if a source of metrics has failed by not answering in time. */
   readonly failure?: 'timeout';
   /** The program that uses most of a resource. */

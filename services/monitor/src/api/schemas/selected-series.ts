@@ -10,7 +10,10 @@ export const selectedSeries = object(
     by: parameter,
     filter: parameter,
     node: parameter,
+    quantile: parameter,
+    share: parameter,
+    combine: { type: 'string', enum: ['sum'] },
     threshold: { type: 'number', description: 'The limit of the rule that has fired' },
   },
-  ['threshold'],
+  ['quantile', 'share', 'combine', 'threshold'],
 );

@@ -9,6 +9,7 @@ import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.ts';
 import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records';
 import { budgetAdvice, PairBudget } from './pair-budget.ts';
 import { faultMetrics, type Rule, type Rules } from './rules.ts';
+import { type Origin, ownMachine } from './services/service-values.ts';
 import { type SavedSeries, WatchedRule } from './watched-rule.ts';
 import type { Withdrawal, WithdrawalReason } from './withdrawals.ts';
 
@@ -120,16 +121,21 @@ export class ConditionMonitor {
    * Evaluates all rules against new readings, and returns how the conditions have changed, or null if there is nothing to
    * publish. `isComplete` is true if the readings cover all metrics of this machine.
    */
-  update(readings: readonly Reading[], isComplete: boolean, now: Now): ConditionChanges | null {
+  update(
+    readings: readonly Reading[],
+    isComplete: boolean,
+    now: Now,
+    origin: Origin = ownMachine,
+  ): ConditionChanges | null {
     const index = new LabelIndex(readings);
     const failed = index.candidates('starling.source.failed').filter(({ value }) => value !== 0);
     const failedSources = new Set(
       failed.map(({ metric: { attributes } }) => `${attributes['kind']} ${attributes['source']}`),
     );
     const hasRepeatedIds = (name: string): boolean => index.hasRepeatedIds(name);
-    const context = { now, isComplete, failedSources, hasRepeatedIds, budget: new PairBudget() };
+    const context = { now, isComplete, origin, failedSources, hasRepeatedIds, budget: new PairBudget() };
     const admitted = this.rules.flatMap((watched) => {
-      const candidates = index.candidates(watched.rule.metric, watched.rule.where);
+      const candidates = index.candidatesOf(watched.rule);
       watched.admit(candidates, context);
       return watched.isRefused ? [] : { watched, candidates };
     });

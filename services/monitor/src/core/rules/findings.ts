@@ -1,7 +1,7 @@
 /** Converts the conditions that each node publishes about its own machine to findings. */
 import { type NodeStatus, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type Statement, withRemark } from '@starling/monitor/api';
+import { factsOf, type Statement, withRemark } from '@starling/monitor/api';
 import { factsInCondition } from '../../records/earlier-texts.ts';
 import { kindOf } from '../findings/finding-kinds.ts';
 import type { FinderView, FindingDraft } from '../findings/finder.ts';
@@ -19,10 +19,16 @@ export interface ConditionSource {
   readonly facts: readonly ConditionFacts[] | undefined;
 }
 
+/** The conditions about whole services have findings of their own (services/findings.ts). */
 export function conditionFindings(view: FinderView): FindingDraft[] {
-  return view.nodes.flatMap(({ id, state, conditions }) => {
-    // Ignore nodes that are not alive, because their last published conditions may be outdated.
-    if (state !== 'alive' || conditions === undefined) return [];
+  // Ignore nodes that are not alive, because their last published conditions may be outdated.
+  const alive = view.nodes.filter(({ state }) => state === 'alive');
+  return conditionsOfMachines(alive, view).filter((draft) => factsOf(draft).ofService === undefined);
+}
+
+export function conditionsOfMachines(machines: readonly NodeStatus[], view: FinderView): FindingDraft[] {
+  return machines.flatMap(({ id, conditions }) => {
+    if (conditions === undefined) return [];
     const facts = view.record(conditionFactsKind, id);
     return findingsOfConditions({ subject: id, reporter: id, conditions, facts }, view);
   });
@@ -44,6 +50,7 @@ export function findingsOfConditions(
       ...(portFault !== undefined && { portFault: printable(portFault) }),
       ...(thresholdText !== undefined && { thresholdText: printable(thresholdText) }),
       ...(thresholdOf === 'increase' && { thresholdOf }),
+      ...serviceEvidenceOf(named),
       ...(ending !== undefined && { ending: printable(ending) }),
     };
     const cause = ruleOf({ id });
@@ -61,6 +68,13 @@ export function findingsOfConditions(
       ...quietOf(kindOf(cause)),
     };
   });
+}
+
+function serviceEvidenceOf(named: NamedFacts): NamedFacts {
+  const names = named['ofService'] === undefined ? [] : ['ofService', 'filter', 'quantile', 'share', 'combine'];
+  return Object.fromEntries(
+    names.flatMap((name) => (named[name] === undefined ? [] : [[name, printable(named[name])]])),
+  );
 }
 
 /** Returns undefined for a user's rule, and for a condition whose machine has published no facts. */

@@ -9,6 +9,7 @@ import type { Condition, NamedFacts } from '@starling/telemetry/records';
 import { withoutReplicaNumber } from './replica-readings.ts';
 import type { Measure, Rule } from './rules.ts';
 import { attributeOf } from './selection.ts';
+import { describeSubject, isServiceRule, windowSecondsOf } from './services/question.ts';
 import { TimeWindow } from './time-window.ts';
 
 type ReadingDetails = Pick<Reading, 'reason' | 'facts' | 'isTimeout'>;
@@ -141,6 +142,8 @@ export class Judgement {
   }
 
   get #overSeconds(): number {
+    // The value of a whole service has had its time window already.
+    if (isServiceRule(this.#rule)) return 0;
     const { overSeconds = this.metric.type === 'counter' ? usualSeconds.rate : 0 } = this.#rule;
     return overSeconds === 0 ? usualSeconds[this.#measure] : overSeconds;
   }
@@ -203,6 +206,7 @@ export class Judgement {
       ...this.#thresholdFactsOf(crossed),
       ...(this.#measure === 'increase' && kindOf(this.name).rule === undefined && { thresholdOf: 'increase' }),
       ...(facts?.['partOf'] !== undefined && { partOf: facts['partOf'] }),
+      ...(isServiceRule(this.#rule) && facts),
     };
     const { name, attributes } = withoutReplicaNumber(this.metric);
     this.#condition = {
@@ -232,18 +236,23 @@ export class Judgement {
     const { name, unit } = this.metric;
     if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
     if (this.#measure === 'age') return formatSpan(Math.abs(value));
-    const quantity = formatMetric(value, this.#measure === 'rate' ? `${unit}/s` : unit, name);
+    const shownName = this.#rule.share === undefined ? name : `${name}:ratio`;
+    const quantity = formatMetric(value, this.#measure === 'rate' ? `${unit}/s` : unit, shownName);
     return `${quantity.number} ${quantity.unit}`.trim();
   }
 
   /** Returns the rule's text, and the values of its placeholders. The values are null if a placeholder has no value. */
   #fillIn(value: number, reason: string | undefined): { readonly text: string; readonly values: NamedFacts | null } {
     const { attributes } = this.metric;
+    const rule = this.#rule;
+    const isOfService = isServiceRule(rule);
+    const overSeconds = isOfService ? windowSecondsOf(rule, false) : this.#overSeconds;
     const valueOf = (key: string): string | undefined => {
-      if (key === 'metric') return metricId(withoutReplicaNumber(this.metric));
+      if (key === 'metric')
+        return isOfService ? describeSubject(rule, this.metric.unit) : metricId(withoutReplicaNumber(this.metric));
       if (key === 'value') return this.#format(value);
-      if (key === 'over') return formatSpan(this.#overSeconds).replace(/ 00 \w+$/, '');
-      const attribute = attributeOf(attributes, key);
+      if (key === 'over') return formatSpan(overSeconds).replace(/ 00 \w+$/, '');
+      const attribute = attributeOf(attributes, key) ?? (isOfService ? selectedValueOf(rule, key) : undefined);
       if (key === 'time') return attribute ?? formatTimestamp(this.#newest);
       return key === 'reason' ? (attribute ?? reason) : attribute;
     };
@@ -257,6 +266,11 @@ export class Judgement {
     });
     return { text, values: isComplete ? Object.fromEntries(values) : null };
   }
+}
+
+/** The value of a whole service has no labels but `service`, so a placeholder takes the patterns of `where`. */
+function selectedValueOf({ where = {} }: Rule, label: string): string | undefined {
+  return Object.hasOwn(where, label) ? where[label]?.join(' or ') : undefined;
 }
 
 /** Removes the rounding errors of sums, so that a value equal to the threshold does not appear to cross it. */

@@ -3,8 +3,9 @@ import { groupBy, replicaLabel, withoutTag } from '@starling/contract';
 import { metricId } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature';
 import { selectingValuesOf } from '@starling/telemetry/records';
-import type { AttributeFilter } from './rules.ts';
-import { attributeOf } from './selection.ts';
+import type { AttributeFilter, Rule } from './rules.ts';
+import { attributeOf, isOfMetric } from './selection.ts';
+import { seriesNamesOf } from './services/question.ts';
 
 /** The positions of the readings by the values of one label. */
 interface Postings {
@@ -29,6 +30,16 @@ export class LabelIndex {
       const readings = this.#byName.get(name) ?? [];
       return new Set(readings.map(({ metric }) => metricId(metric))).size < readings.length;
     });
+  }
+
+  /** Returns the readings that a rule may select. A share or a sum takes the count of a histogram only for want of a counter. */
+  candidatesOf(rule: Rule): readonly Reading[] {
+    const names = seriesNamesOf(rule);
+    if (rule.quantile !== undefined) return names.flatMap((name) => this.candidates(name, rule.where));
+    const [preferred = rule.metric, other] = names;
+    const [example] = this.#byName.get(preferred) ?? [];
+    const suits = other === undefined || (example !== undefined && isOfMetric(rule, example.metric));
+    return this.candidates(suits ? preferred : other, rule.where);
   }
 
   /** Returns all readings of the metric that fit the filter, and perhaps others, in the order of the measurement. */

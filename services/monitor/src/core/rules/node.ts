@@ -9,9 +9,10 @@
  *     db-1: /data is 97 % full
  *
  * A program that embeds the network evaluates no rule, so one node does that for the program (programs/program-rules.ts).
+ * A rule with a quantile, a share or a sum has one value and one finding for each service (services/).
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isProgram } from '@starling/contract';
+import { isProgram, type NodeStatus, replicaOfProgram } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import type { RulesResponse } from '@starling/monitor/api';
@@ -43,7 +44,7 @@ import { type ConditionChanges, ConditionMonitor, type SavedConditions } from '.
 import { conditionFactsKind, factsOf } from './facts.ts';
 import { conditionFindings } from './findings.ts';
 import { NextStart } from './next-start.ts';
-import { adoptionsOf } from './programs/adoptions.ts';
+import { type Adoption, adoptionsOf, serviceAdoptionsOf, serviceKeyOf } from './programs/adoptions.ts';
 import { rulesOfProgram } from './programs/evaluation.ts';
 import { conditionsOf, programFindings } from './programs/findings.ts';
 import { KnownProgramSeries } from './programs/known-series.ts';
@@ -54,6 +55,7 @@ import { reportOtherRules, reportOwnRules, summarizeProgramRules, summarizeRules
 import { type RuleSummaries, rulesKind } from './rules-record.ts';
 import { RulesSource } from './rules-source.ts';
 import { conditionsFile, withoutEarlierLoad } from './saved-conditions.ts';
+import { serviceFindings } from './services/findings.ts';
 import { unmatchedRuleFindings } from './unmatched-rules.ts';
 import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.ts';
 import { derived } from '../../platform/derived.ts';
@@ -96,6 +98,7 @@ export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'
       findings: derived((view) => [
         ...conditionFindings(view),
         ...programFindings(view),
+        ...serviceFindings(view),
         ...unmatchedRuleFindings(view),
       ]),
       offers: { rule: (name) => source.ruleSet.rules[name], adoptedPrograms: () => programs.adopted() },
@@ -243,23 +246,26 @@ class OwnConditions {
       return { ...about, detail: 'series', rules, omitted: 0 };
     }
     const adoption = isProgram(member) && adoptionsOf({ nodes, record: network.record.bind(network) }).get(id);
-    if (adoption) {
-      const rules = rulesOfProgram(this.#context.policy(), member);
-      const readings = new ProgramReadings(network, member, rules).read(this.#context.clock.now().monotonicMs);
-      const ofProgram = summarizeProgramRules(
-        rules,
-        readings.map(({ metric }) => metric),
-      );
-      return {
-        ...about,
-        detail: 'counts',
-        rules: reportOtherRules(ofProgram, conditionsOf(adoption.entry)),
-        omitted: 0,
-      };
-    }
+    if (adoption) return { ...about, detail: 'counts', rules: this.#reportProgram(member, adoption), omitted: 0 };
     const summaries = network.record(rulesKind, id);
     if (summaries === undefined) return { ...about, detail: 'none', rules: [], omitted: 0 };
     return { ...about, detail: 'counts', rules: reportOtherRules(summaries, conditions), omitted: summaries.omitted };
+  }
+
+  #reportProgram(program: NodeStatus, adoption: Adoption): RulesResponse['rules'] {
+    const { network, clock, policy } = this.#context;
+    const { own, ofService } = rulesOfProgram(policy(), program);
+    const summaries = [own, ofService].flatMap((rules) => {
+      const readings = new ProgramReadings(network, program, rules).read(clock.now().monotonicMs);
+      return summarizeProgramRules(
+        rules,
+        readings.map(({ metric }) => metric),
+      ).rules;
+    });
+    const services = serviceAdoptionsOf({ nodes: network.statuses(), record: network.record.bind(network) });
+    const service = services.get(serviceKeyOf(replicaOfProgram(program).service));
+    const conditions = [adoption, service].flatMap((one) => (one === undefined ? [] : conditionsOf(one.entry)));
+    return reportOtherRules({ rules: summaries, omitted: 0 }, conditions);
   }
 
   #publish(conditions: readonly Condition[], isUrgent: boolean): void {

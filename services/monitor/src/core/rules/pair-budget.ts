@@ -7,6 +7,7 @@
  */
 import type { Reading } from '@starling/telemetry/feature';
 import type { Rule } from './rules.ts';
+import { isServiceRule } from './services/question.ts';
 
 export const maxPairs = 1_250_000;
 const trackedWeight = 50;
@@ -36,10 +37,9 @@ export class PairBudget {
 }
 
 /** Returns true if the rule needs earlier values of the series, or must follow the series to another name. */
-export function isAlwaysTracked(
-  { measure = 'mean', overSeconds = 0 }: Rule,
-  { metric, identity }: Pick<Reading, 'metric' | 'identity'>,
-): boolean {
+export function isAlwaysTracked(rule: Rule, { metric, identity }: Pick<Reading, 'metric' | 'identity'>): boolean {
+  const { measure = 'mean', overSeconds = 0 } = rule;
+  if (isServiceRule(rule)) return true;
   return measure !== 'mean' || overSeconds > 0 || metric.type === 'counter' || identity !== undefined;
 }
 

@@ -8,6 +8,7 @@ import type { SeriesMetric } from '@starling/telemetry/records';
 import { MetricCatalog } from './metric-catalog.ts';
 import type { Rule } from './rules.ts';
 import { selects } from './selection.ts';
+import { seriesNamesOf } from './services/question.ts';
 
 /** Returns the series of a metric of which the node keeps a past. */
 export type StoredSeriesOf = (metric: string) => readonly SeriesMetric[];
@@ -17,7 +18,7 @@ export function findRestingSeries(
   present: readonly MetricDefinition[],
   storedSeriesOf: StoredSeriesOf,
 ): MetricDefinition[] {
-  const stored = storedSeriesOf(rule.metric);
+  const stored = seriesNamesOf(rule).flatMap((name) => storedSeriesOf(name));
   if (stored.length === 0) return [];
   const isOfStarling = (name: string): boolean => name.startsWith('starling.');
   // An application that runs, and no longer has the metric, has renamed or dropped it.

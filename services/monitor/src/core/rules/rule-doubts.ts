@@ -1,5 +1,6 @@
 /** Finds rules that are valid, but cannot do what their author meant. */
 import type { Rule } from './rules.ts';
+import { isServiceRule } from './services/question.ts';
 
 export interface CheckedRule {
   /**
@@ -58,7 +59,14 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
     doubts.push(`${rule.metric} is a time. To judge its age, add "measure": "age"`);
   if (rule.metric === 'starling_job_exit_code' && given.overSeconds !== undefined)
     doubts.push('"over" averages the exit codes. To tolerate failed runs, use starling job --failures');
-  return { rule: checked, doubts: [...doubts, ...doubtsAboutShare(given)] };
+  return { rule: checked, doubts: [...doubts, ...doubtsAboutShare(given), ...doubtsAboutLabels(rule)] };
+}
+
+function doubtsAboutLabels(rule: Rule): string[] {
+  const known = ['value', 'over', 'metric', 'service', ...Object.keys(rule.where ?? {})];
+  return Array.from(isServiceRule(rule) ? rule.text.matchAll(/\{([\w.]+)\}/g) : [], ([, label = '']) => label)
+    .filter((label) => !known.includes(label))
+    .map((label) => `{${label}} in its text has no value for a whole service. Select one value with "where"`);
 }
 
 /** No event would match such a pattern, and a share of zero looks healthy. */

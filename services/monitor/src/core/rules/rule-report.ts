@@ -9,7 +9,8 @@ import { ruleOf } from './overflow.ts';
 import { findRestingSeries, type StoredSeriesOf } from './resting-series.ts';
 import { mismatchSeparator, type RuleSummaries } from './rules-record.ts';
 import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.ts';
-import { findUnusedPatterns, selects } from './selection.ts';
+import { findUnusedParts, findUnusedPatterns, isOfMetric, selects } from './selection.ts';
+import { describeQuestion, seriesNamesOf } from './services/question.ts';
 import type { WatchedSeries, WatchedRule } from './watched-rule.ts';
 
 type Match = RuleInfo['matches'][number];
@@ -21,12 +22,14 @@ const maxMatches = 1_000;
 const maxMatchesOfAllRules = 20_000;
 
 /** Returns a rule in one line, such as `age of backup_timestamp_seconds where job=home above 90000`. */
-export function describeRule({ metric, measure, where, except, above, below, critical, overSeconds }: Rule): string {
+export function describeRule(rule: Rule): string {
+  const { metric, measure, where, except, above, below, critical, overSeconds } = rule;
+  const question = measure === undefined ? describeQuestion(rule) : `${measure} of`;
   const filter = (word: string, attributes: AttributeFilter = {}): string[] =>
     Object.entries(attributes).map(([key, list], i) => `${i === 0 ? word : 'and'} ${key}=${list.join('|')}`);
   const threshold = above === undefined ? `below ${below}` : `above ${above}`;
   return [
-    ...(measure === undefined ? [] : [`${measure} of`]),
+    ...(question === undefined ? [] : [question]),
     metric,
     ...filter('where', where),
     ...filter('except', except),
@@ -41,14 +44,18 @@ function describeSeconds(seconds: number): string {
 }
 
 /** Explains why a rule matches none of the machine's metrics, and suggests the most likely correction. */
-export function describeMismatch({ metric: name, where = {} }: Rule, metrics: readonly MetricDefinition[]): string {
+export function describeMismatch(rule: Rule, metrics: readonly MetricDefinition[]): string {
+  const { metric: name, where = {} } = rule;
   const catalog = MetricCatalog.of(metrics);
-  const [example] = catalog.byName.get(name) ?? [];
+  const example = seriesNamesOf(rule).flatMap(
+    (one) => catalog.byName.get(one)?.find((series) => isOfMetric(rule, series)) ?? [],
+  )[0];
   if (example !== undefined) {
-    const unknown = Object.keys(where).find((key) => catalog.valuesOf(name, key).size === 0);
+    const unknown = Object.keys(where).find((key) => catalog.valuesOf(example.name, key).size === 0);
     const problem = unknown === undefined ? 'no series is selected' : `there is no attribute ${unknown}`;
     return `${problem}; one series is ${metricId(example)}`;
   }
+  if (catalog.byName.has(name)) return `${name} is no ${rule.quantile === undefined ? 'counter' : 'histogram'}`;
   if (/[{([]/.test(name)) return '"metric" takes only a name. Select attributes with "where"';
   const names = new Set(catalog.byName.keys());
   const twin = [...names].find((other) => stemOf(other) === stemOf(name));
@@ -61,7 +68,7 @@ function describeUnmatched(
   metrics: readonly MetricDefinition[],
 ): string {
   if (matched.length === 0) return describeMismatch(rule, metrics);
-  return describeUnusedPatterns(findUnusedPatterns(rule.where ?? {}, matched)).join(mismatchSeparator);
+  return describeUnusedPatterns(findUnusedParts(rule, matched)).join(mismatchSeparator);
 }
 
 function describeUnusedPatterns(patterns: readonly string[]): string[] {

@@ -1,15 +1,50 @@
 /** Selects the series that a rule evaluates. */
-import { withoutTag } from '@starling/contract';
+import { bucketLabel, bucketSuffix, withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { labelWithoutSecrets, quoteLabel } from '@starling/runtime/masking';
 import { writtenLabelsOf } from './masked-labels.ts';
 import { selectingValuesOf } from '@starling/telemetry/records';
 import type { AttributeFilter, Rule } from './rules.ts';
+import { isServiceRule, seriesNamesOf } from './services/question.ts';
 
 type Attributes = MetricDefinition['attributes'];
 
-export function selects({ metric, where = {}, except }: Rule, { name, attributes }: MetricDefinition): boolean {
-  return name === metric && fits(where, attributes) && (except === undefined || !fits(except, attributes, false));
+export function selects(rule: Rule, series: MetricDefinition): boolean {
+  const { where, except } = rule;
+  const { attributes } = series;
+  if (!isOfMetric(rule, series) || (where !== undefined && !fits(where, attributes))) return false;
+  return except === undefined || !fits(except, attributes, false);
+}
+
+/** Returns true if the series belongs to the rule's metric, and has the kind of values that the rule needs. */
+export function isOfMetric(rule: Rule, { name, type, attributes }: MetricDefinition): boolean {
+  if (!isServiceRule(rule)) return name === rule.metric;
+  if (!seriesNamesOf(rule).includes(name)) return false;
+  // A text file also has the buckets as it wrote them, each with the events of all lower buckets.
+  if (name === rule.metric + bucketSuffix) return Object.hasOwn(attributes, bucketLabel);
+  // The gauges of a summary are quantiles, which have no sum.
+  return type === 'counter' || (rule.sum === true && name === rule.metric && !Object.hasOwn(attributes, 'quantile'));
+}
+
+/** Returns true if the rule keeps a state for this series. A rule of whole services has one such series for each service. */
+export function tracks(rule: Rule, series: MetricDefinition): boolean {
+  if (!isServiceRule(rule)) return selects(rule, series);
+  const { name, attributes } = series;
+  const service = rule.where?.['service'];
+  const isOfWholeService = Object.keys(attributes).every((label) => label === 'service');
+  return name === rule.metric && isOfWholeService && (service === undefined || fits({ service }, attributes));
+}
+
+/**
+ * Returns what the rule asks for in vain: the patterns of `where` that match none of the series, and the labels of `share`
+ * that cannot ever match. A healthy service has no series with the status `5*`, but it has the label `status`.
+ */
+export function findUnusedParts({ where = {}, share = {} }: Rule, series: readonly MetricDefinition[]): string[] {
+  // A label that the rule asks for with `*` alone may exist only on failures.
+  const labels = Object.entries(share)
+    .filter(([, patterns]) => !patterns.includes('*') && !patterns.includes(''))
+    .map(([label, patterns]) => [label, [patterns.some((pattern) => /^\dxx$/.test(pattern)) ? '*xx' : '*']] as const);
+  return [...findUnusedPatterns(where, series), ...findUnusedPatterns(Object.fromEntries(labels), series)];
 }
 
 /**

@@ -10,7 +10,9 @@ import { isAlwaysTracked, needsTracking, type PairBudget } from './pair-budget.t
 import { isRecorded } from './recorded-readings.ts';
 import { oneForEachId, readingsForRule } from './replica-readings.ts';
 import type { Rule } from './rules.ts';
-import { findUnusedPatterns, selects } from './selection.ts';
+import { findUnusedParts, selects, tracks } from './selection.ts';
+import { isServiceRule } from './services/question.ts';
+import { countsSameEvents, type Origin, ServiceValues } from './services/service-values.ts';
 
 export interface SavedSeries extends JudgementState {
   readonly metric: MetricDefinition;
@@ -60,8 +62,10 @@ export class WatchedRule {
   readonly #untracked = new Map<string, Reading>();
   /** The number of series that are tracked only because they fire, have fired lately or lack a value. */
   #faultyCount = 0;
-  /** True if the rule does not fit in the budget, and is not evaluated. */
-  isRefused = false;
+  /** The id of the origin whose series do not fit in the budget; null while the rule is evaluated. */
+  #refusedOrigin: string | null = null;
+  /** The windows of a rule with a quantile, a share or a sum. */
+  #serviceValues: ServiceValues | null = null;
   /** The number of series that fire or lack a value, and that the budget has no room to track. */
   leftOutCount = 0;
   /** The new ids of the series that were renamed in the last update, by their old ids. */
@@ -84,7 +88,7 @@ export class WatchedRule {
     this.name = name;
     this.#rule = rule;
     for (const { metric, missingSinceMs, sources, identity, ...state } of saved) {
-      const applied = [rule, rule.fallback].find((one) => one !== undefined && selects(one, metric));
+      const applied = [rule, rule.fallback].find((one) => one !== undefined && tracks(one, metric));
       if (applied === undefined) continue;
       const judgement = new Judgement(name, applied, metric, state);
       this.#series.set(metricId(metric), {
@@ -103,12 +107,18 @@ export class WatchedRule {
     return this.#rule;
   }
 
+  /** True if the rule does not fit in the budget, and is not evaluated. */
+  get isRefused(): boolean {
+    return this.#refusedOrigin !== null;
+  }
+
   get seriesCount(): number {
     return this.#series.size + this.#untracked.size;
   }
 
   /** The series that the rule itself selects, without the series of its fallback. */
   get ownMetrics(): MetricDefinition[] {
+    if (isServiceRule(this.#rule)) return this.#serviceValues?.metrics ?? [];
     const tracked = this.#tracked.filter(({ judgement }) => judgement.rule !== this.#rule.fallback);
     const metrics = tracked.map(({ judgement }) => judgement.metric);
     for (const { metric } of this.#untracked.values()) metrics.push(metric);
@@ -147,8 +157,8 @@ export class WatchedRule {
 
   /** The patterns of the rule's `where` filter that match no series, although other patterns do. */
   get unusedPatterns(): string[] {
-    if (this.#rule.where === undefined || !this.#hasOwnSeries) return [];
-    return findUnusedPatterns(this.#rule.where, this.ownMetrics);
+    const metrics = (this.#rule.where ?? this.#rule.share) === undefined ? [] : this.ownMetrics;
+    return metrics.length === 0 ? [] : findUnusedParts(this.#rule, metrics);
   }
 
   get #hasOwnSeries(): boolean {
@@ -172,30 +182,34 @@ export class WatchedRule {
    */
   changeRule(rule: Rule): void {
     this.#wasUnmatched = this.isUnmatched;
+    if (!countsSameEvents(this.#rule, rule)) this.#serviceValues = null;
     this.#rule = rule;
     this.#startedAtMs = null;
     this.#isSettled = false;
     this.#isEarly = true;
     for (const [id, { judgement, missingSinceMs }] of this.#series) {
-      const applied = [rule, rule.fallback].find((one) => one !== undefined && selects(one, judgement.metric));
+      const applied = [rule, rule.fallback].find((one) => one !== undefined && tracks(one, judgement.metric));
       if (applied === undefined || missingSinceMs !== null) this.#series.delete(id);
       else judgement.changeRule(applied);
     }
-    for (const [id, { metric }] of this.#untracked) if (!selects(rule, metric)) this.#untracked.delete(id);
+    for (const [id, { metric }] of this.#untracked) if (!tracks(rule, metric)) this.#untracked.delete(id);
   }
 
   /**
-   * Takes the rule's part of the budget, or refuses the rule. Only a complete measurement ends a refusal.
+   * Takes the rule's part of the budget, or refuses the rule. Only a complete measurement of the same origin ends a refusal.
    * @param candidates the readings that the rule may select
    */
-  admit(candidates: readonly Reading[], { budget, isComplete }: UpdateContext): void {
-    if (this.isRefused && !isComplete) return;
+  admit(candidates: readonly Reading[], { budget, isComplete, origin }: UpdateContext): void {
+    const refused = this.#refusedOrigin;
+    if (refused !== null && (!isComplete || (refused !== origin.id && origin.presentIds.has(refused)))) return;
     const rule = this.#rule;
     const isTracked = (reading: Reading): boolean => isAlwaysTracked(rule, reading) && selects(rule, reading.metric);
     // The candidates count even if the rule is then refused, which bounds the time of this check too.
-    this.isRefused =
-      !budget.take(candidates.length) || !budget.track(readingsForRule(rule, candidates).filter(isTracked).length);
-    if (!this.isRefused) return;
+    const fits =
+      budget.take(candidates.length) && budget.track(readingsForRule(rule, candidates).filter(isTracked).length);
+    this.#refusedOrigin = fits ? null : origin.id;
+    if (fits) return;
+    this.#serviceValues = null;
     this.#series.clear();
     this.#untracked.clear();
     this.#faultyCount = this.leftOutCount = 0;
@@ -212,7 +226,7 @@ export class WatchedRule {
     this.#renamed.clear();
     if (context.isComplete) this.leftOutCount = 0;
     const readings = new Map<string, Reading>();
-    const own = readingsForRule(this.#rule, readingsOf(this.#rule.metric));
+    const own = this.#ownReadings(readingsOf(this.#rule.metric), context);
     // Of several readings with one id only the first counts, which the shortcut cannot tell.
     const others = context.hasRepeatedIds(this.#rule.metric) ? own : own.filter((reading) => !this.#staysGood(reading));
     this.#judge(this.#rule, () => others, readings, context);
@@ -272,6 +286,16 @@ export class WatchedRule {
       }));
   }
 
+  /** A rule of whole services gets one reading for each service, and needs a complete measurement for that. */
+  #ownReadings(candidates: readonly Reading[], { isComplete, origin, now }: UpdateContext): readonly Reading[] {
+    const rule = this.#rule;
+    const readings = readingsForRule(rule, candidates);
+    if (!isServiceRule(rule)) return readings;
+    if (!isComplete) return [];
+    const selected = readings.filter(({ metric }) => selects(rule, metric));
+    return (this.#serviceValues ??= new ServiceValues()).update(rule, selected, origin, now.monotonicMs);
+  }
+
   #judge(
     rule: Rule,
     readingsOf: (name: string) => readonly Reading[],
@@ -279,7 +303,7 @@ export class WatchedRule {
     context: UpdateContext,
   ): void {
     for (const reading of readingsOf(rule.metric)) {
-      if (!selects(rule, reading.metric)) continue;
+      if (!tracks(rule, reading.metric)) continue;
       const id = metricId(reading.metric);
       if (seen.has(id) || this.#awaitsOtherSource(id, reading, context.failedSources)) continue;
       seen.set(id, reading);
@@ -454,6 +478,7 @@ export interface UpdateContext {
   readonly now: Now;
   /** True if this measurement covers all metrics of the machine, so that an absent series is really missing. */
   readonly isComplete: boolean;
+  readonly origin: Origin;
   readonly budget: PairBudget;
   /** Returns true if two readings of the metric with this name have one id. */
   readonly hasRepeatedIds: (name: string) => boolean;

@@ -78,8 +78,7 @@ export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] 
  * published, so that other nodes do not announce these conditions as resolved.
  */
 export class RecentWithdrawals {
-  /** The conditions that ended although their value did not recover, newest first. */
-  #entries: readonly Withdrawal[] = [];
+  #entries: readonly PublishedWithdrawal[] = [];
 
   /**
    * Updates the list of conditions that ended without a recovery: adds the `withdrawn` conditions, and removes the conditions that
@@ -90,9 +89,20 @@ export class RecentWithdrawals {
     begun: readonly { readonly id: string }[],
   ): readonly PublishedWithdrawal[] | null {
     if (withdrawn.length + begun.length === 0) return null;
-    const kept = this.#entries.filter(({ id }) => !begun.some((other) => other.id === id));
-    if (withdrawn.length === 0 && kept.length === this.#entries.length) return null;
-    this.#entries = [...withdrawn, ...kept].slice(0, maxWithdrawals);
-    return this.#entries.map(({ id, reason }) => ({ idHash: hashOfId(id), reason }));
+    const entries = withdrawalsAfter(this.#entries, withdrawn, begun);
+    if (withdrawn.length === 0 && entries.length === this.#entries.length) return null;
+    this.#entries = entries;
+    return entries;
   }
+}
+
+/** Returns the list with the `withdrawn` conditions first, and without the conditions that have `begun` to fire again. */
+export function withdrawalsAfter(
+  entries: readonly PublishedWithdrawal[],
+  withdrawn: readonly Withdrawal[],
+  begun: readonly { readonly id: string }[],
+): PublishedWithdrawal[] {
+  const firing = new Set(entries.length === 0 ? [] : begun.map(({ id }) => hashOfId(id)));
+  const added = withdrawn.slice(0, maxWithdrawals).map(({ id, reason }) => ({ idHash: hashOfId(id), reason }));
+  return [...added, ...entries.filter(({ idHash }) => !firing.has(idHash))].slice(0, maxWithdrawals);
 }

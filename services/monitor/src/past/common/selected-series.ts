@@ -42,6 +42,7 @@ export function serviceOfRule(finding: Finding): string | undefined {
 /** Returns the series that has made a rule fire, if that series belongs to a service or a site. */
 export function ruleSeriesOf(finding: Finding): SelectedSeries | undefined {
   const { metric, labels } = evaluatedSeriesOf(finding);
+  if (factsOf(finding).ofService !== undefined) return wholeServiceSeriesOf(metric, finding);
   if (!labels.has('service') && !labels.has('site')) return undefined;
   const by = labels.has('service') ? 'labels' : 'site';
   // The threshold applies to each replica, and the stored series have the number of a replica instead of its name.
@@ -52,6 +53,21 @@ export function ruleSeriesOf(finding: Finding): SelectedSeries | undefined {
   // The chart of a counter shows a rate, which the threshold of an increase does not fit.
   const hasLimit = threshold !== undefined && thresholdOf !== 'increase';
   return { title: printable(metric), metric, by, filter, node: finding.node, ...(hasLimit && { threshold }) };
+}
+
+function wholeServiceSeriesOf(metric: string, finding: Finding): SelectedSeries | undefined {
+  const { filter, quantile, share, combine, threshold } = factsOf(finding);
+  if (filter === undefined) return undefined;
+  const question = { ...(quantile && { quantile }), ...(share && { share }), ...(combine === 'sum' && { combine }) };
+  return {
+    title: printable(metric),
+    metric,
+    by: 'service',
+    filter,
+    node: '',
+    ...question,
+    ...(threshold !== undefined && { threshold }),
+  };
 }
 
 function evaluatedSeriesOf(finding: Finding): { readonly metric: string; readonly labels: Map<string, string> } {

@@ -1,6 +1,7 @@
 /** The section `rules` of the policy, which changes the default rules and adds new rules. */
 import { readRule } from '../../rules/rules-file.ts';
 import { defaultRules, measures, type Rule } from '../../rules/rules.ts';
+import { isServiceRule } from '../../rules/services/question.ts';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf } from '../document.ts';
 import { flag, on, oneOrList, patterns, text } from '../schema-parts.ts';
 import type { PolicyReport, PolicySection } from '../section.ts';
@@ -14,6 +15,8 @@ export interface RuleChange {
   readonly on: NodeSelector;
   /** The fields that this override changes in the rule. They have the same format as in a node's local rules file. */
   readonly change: DocumentNode;
+  /** True if the rule has a quantile, a share or a sum after this override. */
+  readonly judgesService: boolean;
 }
 
 const threshold = (description: string): object => ({ type: ['number', 'string'], description });
@@ -73,16 +76,17 @@ export const rulesSection: PolicySection<readonly RuleChange[]> = {
 
 function readRuleChanges(name: string, node: DocumentNode, report: PolicyReport): RuleChange[] {
   if (itemsOf(node).length === 0) throw new InvalidValue('the list is empty', node);
-  const changes = itemsOf(node).map((item) => ({ name, ...splitRuleChange(item) }));
+  const changes: RuleChange[] = [];
   // Validate each override of a rule on top of the earlier overrides that apply to all nodes. Leave out earlier
   // overrides that apply only to some nodes, because the rule must also be complete on the other nodes.
   let common: Rule | undefined;
-  for (const { on, change } of changes) {
+  for (const { on, change } of itemsOf(node).map(splitRuleChange)) {
     const changed = readRule(name, change, report.lineAt, common);
     if (!changed.ok) {
       report.errors.push(`rule ${changed.reason}`);
       return [];
     }
+    changes.push({ name, on, change, judgesService: isServiceRule(changed.value?.rule ?? {}) });
     if (Object.keys(on).length === 0) common = changed.value?.rule;
     report.hints.push(...(changed.value?.doubts ?? []).map((doubt) => `rule ${name}: ${doubt}`));
   }
@@ -95,7 +99,7 @@ function readRuleChanges(name: string, node: DocumentNode, report: PolicyReport)
  * Splits a rule in the policy into its node selector (`on`) and its ordinary fields. `enabled: false` switches the rule
  * off.
  */
-function splitRuleChange(node: DocumentNode): Omit<RuleChange, 'name'> {
+function splitRuleChange(node: DocumentNode): Pick<RuleChange, 'on' | 'change'> {
   if (node.type !== 'object') return { on: {}, change: node };
   const fields = fieldsOf(node);
   const on = readSelector(fields.get('on'));

@@ -1,25 +1,26 @@
 /** Evaluates the rules of the policy against the numbers of one program. */
-import { type NodeStatus, readFilter, splitMetricId } from '@starling/contract';
+import type { NodeStatus } from '@starling/contract';
 import { type MetricDefinition, type Now, reservedName } from '@starling/gossip';
-import type { Condition } from '@starling/telemetry/records';
 import type { Needs } from '../../feature/needs.ts';
-import { type ConditionChanges, ConditionMonitor, definitionOf, type SavedConditions } from '../condition-monitor.ts';
-import { factsOf, namedFactsOf } from '../facts.ts';
-import { ruleOf } from '../overflow.ts';
-import { recordedSources } from '../recorded-readings.ts';
+import { type ConditionChanges, ConditionMonitor } from '../condition-monitor.ts';
 import type { Rules } from '../rules.ts';
-import type { SavedSeries } from '../watched-rule.ts';
-import { RecentWithdrawals } from '../withdrawals.ts';
+import { isServiceRule } from '../services/question.ts';
 import type { ProgramSources } from './program-reader.ts';
 import { type Program, ProgramReadings } from './program-readings.ts';
+import { entryAfter, savedConditionsOf } from './published-entry.ts';
 import type { ProgramEntry } from './record.ts';
 
-type Policy = NonNullable<ReturnType<Needs<'policy'>['policy']>>;
+export type Policy = NonNullable<ReturnType<Needs<'policy'>['policy']>>;
 
-/** Returns the rules that can apply to a program. `on` selects a program by its own name and labels. */
-export function rulesOfProgram(policy: Policy | null, program: Pick<Program, 'name' | 'labels'>): Rules {
-  const rules = policy === null ? [] : Object.entries(policy.ruleSetOf(program).rules);
-  return Object.fromEntries(rules.filter(([, { metric }]) => !reservedName.test(metric)));
+/** Returns the rules that can apply to a program alone, and to its service. `on` selects a program by its name and labels. */
+export function rulesOfProgram(
+  policy: Policy | null,
+  program: Pick<Program, 'name' | 'labels'>,
+): { readonly own: Rules; readonly ofService: Rules } {
+  const all = policy === null ? [] : Object.entries(policy.ruleSetOf(program).rules);
+  const rules = all.filter(([, { metric }]) => !reservedName.test(metric));
+  const { own = [], ofService = [] } = Object.groupBy(rules, ([, rule]) => (isServiceRule(rule) ? 'ofService' : 'own'));
+  return { own: Object.fromEntries(own), ofService: Object.fromEntries(ofService) };
 }
 
 export class ProgramEvaluation {
@@ -27,7 +28,6 @@ export class ProgramEvaluation {
   entry: ProgramEntry;
   /** The series that the rules have seen last. */
   series: readonly MetricDefinition[] = [];
-  readonly #withdrawals = new RecentWithdrawals();
   #run: { readonly incarnation: number; readonly monitor: ConditionMonitor } | null = null;
   #rules: Rules = {};
   #rulesKey = '';
@@ -62,13 +62,7 @@ export class ProgramEvaluation {
     const readings = this.#readings.read(sampledAt.monotonicMs + 1_000 * program.ageSeconds);
     this.series = readings.map(({ metric }) => metric);
     const changes = monitor.update(readings, true, sampledAt);
-    if (changes === null) return null;
-    this.entry = {
-      ...this.entry,
-      conditions: changes.current,
-      facts: factsOf(changes.current),
-      withdrawals: this.#withdrawals.update(changes.withdrawn, changes.begun) ?? this.entry.withdrawals,
-    };
+    if (changes !== null) this.entry = entryAfter(this.entry, changes);
     return changes;
   }
 
@@ -78,7 +72,7 @@ export class ProgramEvaluation {
     const rulesKey = JSON.stringify([policy?.version, name, labels]);
     if (rulesKey !== this.#rulesKey) {
       this.#rulesKey = rulesKey;
-      this.#rules = rulesOfProgram(policy, program);
+      this.#rules = rulesOfProgram(policy, program).own;
       this.#run?.monitor.setRules(this.#rules);
       this.#readings = null;
     }
@@ -89,40 +83,4 @@ export class ProgramEvaluation {
     }
     return this.#run.monitor;
   }
-}
-
-/** Turns published conditions into the state of a monitor, in which each condition fires until its value is good. */
-function savedConditionsOf({ conditions, facts }: ProgramEntry, rules: Rules): SavedConditions {
-  const current = conditions.map((condition): Condition => {
-    const named = namedFactsOf(facts, condition.id);
-    return Object.keys(named).length === 0 ? condition : { ...condition, facts: named };
-  });
-  const seriesOf = (name: string): SavedSeries[] => {
-    const firing = current.filter((condition) => ruleOf(condition) === name);
-    const missing = current.find(({ id }) => id === `no-data:${name}`);
-    const ids = new Set([...firing.map(({ metric }) => metric), ...(missing === undefined ? [] : [missing.metric])]);
-    return [...ids].map((id) => ({
-      metric: definitionOfId(id),
-      condition: firing.find(({ metric }) => metric === id) ?? null,
-      baseline: null,
-      missingSinceMs: missing?.metric === id ? missing.sinceMs : null,
-      sources: recordedSources,
-    }));
-  };
-  return {
-    current,
-    rules: Object.entries(rules).map(([name, rule]) => ({
-      name,
-      definition: definitionOf(rule),
-      series: seriesOf(name),
-    })),
-  };
-}
-
-/** The first reading of the series replaces the unit and the type. */
-function definitionOfId(id: string): MetricDefinition {
-  const { name, filter } = splitMetricId(id);
-  const labels = readFilter(filter);
-  const attributes = Object.fromEntries(labels.ok ? labels.value.map(({ label, value }) => [label, value]) : []);
-  return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
 }

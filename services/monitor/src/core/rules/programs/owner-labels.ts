@@ -8,8 +8,9 @@ import type { Reading } from '@starling/telemetry/feature';
 import { programLabel } from '@starling/telemetry/records';
 import type { Rule, Rules } from '../rules.ts';
 import { attributeOf } from '../selection.ts';
+import { isServiceRule, seriesNamesOf } from '../services/question.ts';
 
-/** Returns the readings of the metrics that the rules name. */
+/** Returns the readings of the metrics that the rules of single series name. */
 export function readingsWithOwner<One extends Reading>(
   readings: readonly One[],
   rules: Rules,
@@ -17,7 +18,10 @@ export function readingsWithOwner<One extends Reading>(
 ): One[] {
   const { service, name } = replicaOfProgram(program);
   const owner = Object.entries({ service, [replicaLabel]: name, [programLabel]: program.name });
-  const rulesByMetric = Map.groupBy(Object.values(rules), ({ metric }) => metric);
+  const rulesByMetric = Map.groupBy(
+    Object.values(rules).filter((rule) => !isServiceRule(rule)),
+    ({ metric }) => metric,
+  );
   return [...Map.groupBy(readings, ({ metric }) => metric.name)].flatMap(([metricName, ofMetric]) => {
     const keys = rulesByMetric.get(metricName)?.flatMap(labelsNamedBy);
     if (keys === undefined) return [];
@@ -30,6 +34,27 @@ export function readingsWithOwner<One extends Reading>(
       return { ...reading, metric: { ...metric, attributes }, identity: metricId(metric) };
     });
   });
+}
+
+/** Returns the readings that the rules of whole services name. Their labels are in no id, so they get all labels of their owner. */
+export function readingsInService<One extends Reading>(
+  readings: readonly One[],
+  rules: Rules,
+  program: ServiceMember,
+): One[] {
+  const names = new Set(Object.values(rules).filter(isServiceRule).flatMap(seriesNamesOf));
+  const { service, name } = replicaOfProgram(program);
+  return readings
+    .filter(({ metric }) => names.has(metric.name))
+    .map((reading) => {
+      const { metric } = reading;
+      const attributes = {
+        ...labelsInService(metric.attributes, service),
+        [replicaLabel]: name,
+        [programLabel]: program.name,
+      };
+      return { ...reading, metric: { ...metric, attributes } };
+    });
 }
 
 function labelsNamedBy({ where = {}, except = {}, text }: Rule): string[] {

@@ -2,14 +2,16 @@
  * Reads the present numbers of one run of a program, for the rules and for the store. The counters come from the program's
  * snapshot, which has all of them with the time of their totals. A gauge comes from the newer sample if the sample has it.
  */
-import type { NodeSummary } from '@starling/contract';
+import { bucketLabel, bucketNames, bucketSuffix, type NodeSummary } from '@starling/contract';
 import {
+  type DistributionMetric,
   flatSeriesOf,
   isDistribution,
   mayLackMetric,
   type MetricDefinition,
   metricId,
   type NodeId,
+  numberOfBound,
   unitOfName,
 } from '@starling/gossip';
 import type { KnownNetwork, ReceivedSnapshot } from '@starling/telemetry/feature';
@@ -39,13 +41,20 @@ export class ProgramReader {
   readonly #network: ProgramSources;
   readonly #id: NodeId;
   readonly #incarnation: number;
+  readonly #histograms: ReadonlySet<string>;
   #snapshot: ReceivedSnapshot | undefined;
   /** The gauges of the snapshot that no sample has had since, by id. */
   #snapshotGauges = new Map<string, ProgramValue>();
   #totals: ProgramTotals | undefined;
   #sampleTime: NodeSummary['sampleTime'] = null;
 
-  constructor(network: ProgramSources, { id, incarnation }: Pick<NodeSummary, 'id' | 'incarnation'>) {
+  /** @param histograms the names of the histograms whose buckets the totals have too */
+  constructor(
+    network: ProgramSources,
+    { id, incarnation }: Pick<NodeSummary, 'id' | 'incarnation'>,
+    histograms: ReadonlySet<string> = new Set(),
+  ) {
+    this.#histograms = histograms;
     this.#network = network;
     this.#id = id;
     this.#incarnation = incarnation;
@@ -69,12 +78,14 @@ export class ProgramReader {
     const previous = this.#snapshot;
     const series = snapshot.metrics().flatMap((family) => {
       const hasPast = previous === undefined || mayLackMetric(previous, family.name);
-      return [...flatSeriesOf(family)].flatMap(({ name, labels, type, value, detail }): ProgramValue | [] => {
+      const hasBuckets = family.type === 'histogram' && this.#histograms.has(family.name);
+      const plain = [...flatSeriesOf(family)].flatMap(({ name, labels, type, value, detail }): ProgramValue | [] => {
         if (detail === 'bucket') return [];
         const unit = isDistribution(family) ? unitOfName(name) : family.unit;
         const metric = { name, attributes: labels, unit, type, exponent: 0 };
         return { metric, value: Number.isNaN(value) ? undefined : value, hasPast };
       });
+      return hasBuckets ? [...plain, ...bucketsOf(family, hasPast)] : plain;
     });
     this.#snapshot = snapshot;
     this.#totals = { counters: series.filter(isCounter), atMs: snapshot.readAtMs };
@@ -96,6 +107,22 @@ export class ProgramReader {
     this.#sampleTime = sampleTime;
     return series.filter((one) => !isCounter(one));
   }
+}
+
+/** Returns a counter for each single bucket that has had an event. */
+function bucketsOf({ name, series }: DistributionMetric, hasPast: boolean): ProgramValue[] {
+  return series.flatMap(({ labels, bounds, values }) =>
+    bucketNames(bounds.map(numberOfBound)).flatMap((bucket, index): ProgramValue | [] => {
+      const value = (values[index] ?? 0) - (values[index - 1] ?? 0);
+      if (!(value > 0)) return [];
+      const attributes = { ...labels, [bucketLabel]: bucket };
+      return {
+        metric: { name: name + bucketSuffix, attributes, unit: '1', type: 'counter', exponent: 0 },
+        value,
+        hasPast,
+      };
+    }),
+  );
 }
 
 function isCounter({ metric }: ProgramValue): boolean {

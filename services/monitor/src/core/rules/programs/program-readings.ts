@@ -4,7 +4,7 @@ import type { Reading } from '@starling/telemetry/feature';
 import { NewCounters } from '@starling/telemetry/machine';
 import { recordedSources } from '../recorded-readings.ts';
 import type { Rules } from '../rules.ts';
-import { readingsWithOwner } from './owner-labels.ts';
+import { readingsInService, readingsWithOwner } from './owner-labels.ts';
 import { ProgramReader, type ProgramSources } from './program-reader.ts';
 
 export type Program = Pick<NodeStatus, 'id' | 'name' | 'labels' | 'incarnation' | 'pod'>;
@@ -16,12 +16,15 @@ export class ProgramReadings {
   readonly #program: Program;
   readonly #rules: Rules;
   readonly #reader: ProgramReader;
+  /** The monotonic time of the totals in the last readings. */
+  totalsAtMs: number | undefined;
   readonly #newCounters = new NewCounters();
 
   constructor(network: ProgramSources, program: Program, rules: Rules) {
     this.#program = program;
     this.#rules = rules;
-    this.#reader = new ProgramReader(network, program);
+    const histograms = Object.values(rules).flatMap(({ metric, quantile }) => (quantile === undefined ? [] : metric));
+    this.#reader = new ProgramReader(network, program, new Set(histograms));
   }
 
   /** True if the last readings have had the zero of a new counter, so that the next readings have its total. */
@@ -33,6 +36,7 @@ export class ProgramReadings {
   read(nowMs: number): Reading[] {
     if (Object.keys(this.#rules).length === 0) return [];
     const { gauges, totals } = this.#reader.read(nowMs);
+    this.totalsAtMs = totals?.atMs;
     const counters = (totals?.counters ?? []).map(({ metric, value, hasPast }) => ({
       metric,
       value,
@@ -40,7 +44,10 @@ export class ProgramReadings {
       rank: 'user' as const,
       sources: hasPast === true ? [] : [wholeSource],
     }));
-    const named = (all: readonly Reading[]): Reading[] => readingsWithOwner(all, this.#rules, this.#program);
+    const named = (all: readonly Reading[]): Reading[] => [
+      ...readingsWithOwner(all, this.#rules, this.#program),
+      ...readingsInService(all, this.#rules, this.#program),
+    ];
     const dated = this.#newCounters.beginAtZero(named(counters), new Map([[wholeSource, totals?.atMs ?? null]]), nowMs);
     // A series that leaves the program is gone on purpose, like the series of a service that has left.
     return [...named(gauges), ...dated].map((reading) => ({ ...reading, sources: recordedSources }));

@@ -7,7 +7,8 @@
  *     shop-1: 120 jobs wait
  *
  * A program stays with its node for as long as that node runs. Afterwards, the node with the closest id takes the program over
- * with its firing conditions (adoptions.ts), so that people get neither a second alert nor a false recovery.
+ * with its firing conditions (adoptions.ts), so that people get neither a second alert nor a false recovery. The rules that
+ * judge a whole service have adoptions of their own in the same record (service-rules.ts).
  */
 import { isProgram, type NodeStatus } from '@starling/contract';
 import {
@@ -31,9 +32,11 @@ import {
 } from '@starling/telemetry/records';
 import type { FeatureContext } from '../../feature/feature.ts';
 import type { Needs } from '../../feature/needs.ts';
-import { type Adoption, adoptionsOf, closestNode, outranks } from './adoptions.ts';
+import type { ConditionChanges } from '../condition-monitor.ts';
+import { type Adoption, adoptionsOf, closestNode, isServiceKey, nextEntry, outranks } from './adoptions.ts';
 import { ProgramEvaluation } from './evaluation.ts';
 import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.ts';
+import { ServiceRules } from './service-rules.ts';
 
 export const programsFile: StateDeclaration<readonly ProgramEntry[], { readonly record: string }> = {
   name: 'program-conditions.json',
@@ -59,6 +62,7 @@ export class ProgramRules {
   readonly #startedAtMs: number;
   /** By the key of the program. */
   readonly #adopted = new Map<string, ProgramEvaluation>();
+  readonly #services: ServiceRules;
   readonly #evaluated = new WeakSet<ReceivedSnapshot>();
   #plannedReview: Task | null = null;
 
@@ -67,7 +71,11 @@ export class ProgramRules {
     this.#state = state;
     this.#startedAtMs = context.clock.now().monotonicMs;
     const saved = state.loaded ?? [];
-    for (const entry of saved) this.#adopted.set(entry.program, new ProgramEvaluation(entry));
+    const { services = [], programs = [] } = Object.groupBy(saved, ({ program }) =>
+      isServiceKey(program) ? 'services' : 'programs',
+    );
+    for (const entry of programs) this.#adopted.set(entry.program, new ProgramEvaluation(entry));
+    this.#services = new ServiceRules(context, services, (changes) => this.#onChanges(changes));
     // Publish the conditions from before the restart at once. Otherwise other nodes would report them as resolved.
     if (saved.length > 0) context.publish(programConditionsKind, saved);
   }
@@ -75,8 +83,9 @@ export class ProgramRules {
   onEvent(event: EngineEvent, now: Now): void {
     if (event.type === 'member-changed' && (event.state === 'failed' || event.state === 'left'))
       this.#plannedReview ??= this.#context.scheduler.after(reviewDelayMs, () => this.review());
-    if (event.type !== 'bundle-merged' || this.#adopted.size === 0 || event.path === 'restored') return;
+    if (event.type !== 'bundle-merged' || event.path === 'restored') return;
     const { origin, ageMs } = event;
+    this.#services.onBundle(origin, now);
     const evaluation = this.#adopted.get(programKeyOf(origin));
     if (evaluation === undefined) return;
     const snapshot = this.#context.network.snapshotOf(origin);
@@ -95,11 +104,12 @@ export class ProgramRules {
     const { network } = this.#context;
     const nodes = network.statuses();
     const programs = nodes.filter(isProgram);
-    if (programs.length + this.#adopted.size === 0 || network.asOf().catchingUpSince !== undefined) return;
+    if (network.asOf().catchingUpSince !== undefined) return;
     const adoptions = adoptionsOf({ nodes, record: (kind, node) => network.record(kind, node) });
     const hasReleased = this.#release(programs, adoptions);
     const hasAdopted = this.#adopt(nodes, programs, adoptions);
-    if (hasReleased || hasAdopted) this.#publish(true);
+    const hasOtherServices = this.#services.review(nodes, programs);
+    if (hasReleased || hasAdopted || hasOtherServices) this.#publish(true);
   }
 
   /** Returns the listed programs that this node evaluates. It also keeps their past (host/applications/programs.ts). */
@@ -108,9 +118,9 @@ export class ProgramRules {
     return members.filter(({ id }) => this.#adopted.has(programKeyOf(id)));
   }
 
-  /** Returns the series of a program as the rules see them. Only the adopting node has any. */
+  /** Returns the series of a program as the rules see them. Only the nodes that evaluate the program have any. */
   evaluatedSeriesOf(id: NodeId): readonly MetricDefinition[] {
-    return this.#adopted.get(programKeyOf(id))?.series ?? [];
+    return [...(this.#adopted.get(programKeyOf(id))?.series ?? []), ...this.#services.seriesOf(id)];
   }
 
   #release(programs: readonly NodeStatus[], adoptions: ReadonlyMap<NodeId, Adoption>): boolean {
@@ -147,25 +157,27 @@ export class ProgramRules {
     const own = orphans.filter(({ id }) => closestNode(id, candidates) === self.id);
     for (const { id } of own) {
       const program = programKeyOf(id);
-      const last = adoptions.get(id)?.entry ?? { program, term: 0, conditions: [], facts: [], withdrawals: [] };
-      this.#adopted.set(program, new ProgramEvaluation({ ...last, term: last.term + 1 }));
+      this.#adopted.set(program, new ProgramEvaluation(nextEntry(program, adoptions.get(id))));
     }
     return own.length > 0;
   }
 
   #evaluate(id: NodeId, evaluation: ProgramEvaluation, sampledAt: Now): void {
-    const { network, policy, log } = this.#context;
+    const { network, policy } = this.#context;
     const program = network.node(id);
     if (program === null) return;
     const changes = evaluation.onSample(program, policy(), network, sampledAt);
-    if (changes === null) return;
-    for (const { id: condition, text } of changes.begun) log.warn({ program: program.name, condition }, text);
-    this.#publish(changes.isOnlyText !== true);
+    if (changes !== null) this.#onChanges(changes, program.name);
+  }
+
+  #onChanges({ begun, isOnlyText }: ConditionChanges, program?: string): void {
+    for (const { id: condition, text } of begun) this.#context.log.warn({ program, condition }, text);
+    this.#publish(isOnlyText !== true);
   }
 
   /** @param isUrgent false if only the values in the texts of conditions have changed */
   #publish(isUrgent: boolean): void {
-    const entries = [...this.#adopted.values()].map(({ entry }) => entry);
+    const entries = [...this.#adopted.values().map(({ entry }) => entry), ...this.#services.entries];
     // A record that lacks room loses its last entries.
     entries.sort((a, b) => Math.sign(b.conditions.length) - Math.sign(a.conditions.length));
     this.#context.publish(programConditionsKind, entries, { isUrgent });

@@ -16,7 +16,7 @@ import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.ts';
 
 /** One program, as its evaluating node sees it. The three lists are the records that a node has about its own machine. */
 export interface ProgramEntry {
-  /** The first 16 hexadecimal digits of the id of the program (4.29). */
+  /** The first 16 hexadecimal digits of the id of the program (4.29), or the key of a service. */
   readonly program: string;
   /** Rises each time that another node takes the program over. */
   readonly term: number;
@@ -58,6 +58,11 @@ const entryField = field.object<ProgramEntry>({
  * If a living program with metrics has no entry of a present node, one living node that announces kind 107 adds an
  * entry. That is the node for which the first 28 bits of its id, XOR the first 28 bits of the program's id, are lowest.
  * The new entry has the next `term`, and continues the conditions.
+ *
+ * The rules with a quantile, a share or a sum have one entry for each service of programs. Its key is the 32-bit FNV-1a
+ * hash of the service's name, as 8 hexadecimal digits, followed by `-service`. The key takes the place of the program's
+ * id, and only nodes that read snapshots add such an entry. Its conditions have the fact `ofService`, as do a node's own
+ * conditions about the replicas on its machine. A reader makes one finding of all such conditions with one id.
  * @see ProgramEntry
  */
 export const programConditionsKind: RecordKind<readonly ProgramEntry[]> = {

@@ -1,9 +1,11 @@
 /** The three questions that a rule can ask about a whole service: a quantile, a share or a sum. */
-import { bucketSuffix, percentileName } from '@starling/contract';
-import type { Rule } from '../rule.ts';
+import { bucketSuffix, filterOf, percentileName } from '@starling/contract';
+import type { AttributeFilter, Rule } from '../rule.ts';
 
 export const serviceFields = ['quantile', 'share', 'sum'] as const;
 const countSuffix = '_count';
+/** The record of facts cuts a longer text. */
+const maxFactLength = 192;
 
 type Question = Pick<Rule, (typeof serviceFields)[number]>;
 
@@ -12,11 +14,11 @@ export function isServiceRule({ quantile, share, sum }: Question): boolean {
 }
 
 /**
- * Returns the names that the series of a rule can have, the preferred name first. A rule names a histogram without the suffix
- * of its series.
+ * Returns the names that the series of a rule can have. A rule names a histogram without the suffix of its series. A bucket
+ * exists only from its first event on, so the count tells a rule with a quantile that an idle histogram exists.
  */
 export function seriesNamesOf(rule: Question & Pick<Rule, 'metric'>): string[] {
-  if (rule.quantile !== undefined) return [rule.metric + bucketSuffix];
+  if (rule.quantile !== undefined) return [rule.metric + bucketSuffix, rule.metric + countSuffix];
   return isServiceRule(rule) ? [rule.metric, rule.metric + countSuffix] : [rule.metric];
 }
 
@@ -30,8 +32,40 @@ export function windowSecondsOf({ overSeconds = 0, sum }: Rule, isGauge: boolean
 export function describeQuestion({ quantile, share, sum }: Question): string | undefined {
   if (quantile !== undefined) return `${percentileName(quantile)} of`;
   if (share === undefined) return sum === true ? 'sum of' : undefined;
-  const labels = Object.entries(share).map(([label, patterns]) => `${label}=${patterns.join('|')}`);
-  return `share of ${labels.join(',')} in`;
+  return `share of ${describeFilter(share)} in`;
+}
+
+/** Returns what a rule measures in each service, such as `the p99 of request_seconds{route=/checkout}`. */
+export function describeSubject(rule: Rule, unit: string): string {
+  const { service: _service, ...where } = rule.where ?? {};
+  const filter = describeFilter(where);
+  const question = rule.sum === true && unit.endsWith('/s') ? 'total rate of' : describeQuestion(rule);
+  return `the ${question} ${rule.metric}${filter && `{${filter}}`}`;
+}
+
+function describeFilter(filter: AttributeFilter): string {
+  const labels = Object.entries(filter).map(([label, patterns]) => `${label}=${patterns.join('|')}`);
+  return labels.join(',');
+}
+
+/** Returns the facts of a condition about a whole service, from which a reader can ask for the chart of the rule's value. */
+export function factsOfService(
+  { where, except, quantile, share }: Rule,
+  service: string,
+  isGauge: boolean,
+): Record<string, string> {
+  const parameterOf = (filter: AttributeFilter): string =>
+    Object.entries(filter)
+      .map(([label, patterns]) => filterOf(label, patterns))
+      .join(',');
+  const filter = parameterOf({ ...where, service: [service] });
+  return {
+    ofService: service,
+    ...(except === undefined && filter.length <= maxFactLength && { filter }),
+    ...(quantile !== undefined && { quantile: String(quantile) }),
+    ...(share !== undefined && { share: parameterOf(share) }),
+    ...(isGauge && { combine: 'sum' }),
+  };
 }
 
 /** Returns why a rule cannot judge a service, or null if the rule is valid or judges single series. */
