@@ -132,16 +132,11 @@ export class ConditionMonitor {
     const failedSources = new Set(
       failed.map(({ metric: { attributes } }) => `${attributes['kind']} ${attributes['source']}`),
     );
-    const hasRepeatedIds = (name: string): boolean => index.hasRepeatedIds(name);
-    const context = { now, isComplete, origin, failedSources, hasRepeatedIds, budget: new PairBudget() };
-    const admitted = this.rules.flatMap((watched) => {
-      const candidates = index.candidatesOf(watched.rule);
-      watched.admit(candidates, context);
-      return watched.isRefused ? [] : { watched, candidates };
-    });
-    for (const { watched } of admitted) watched.keepFaulty(context.budget);
-    for (const { watched, candidates } of admitted)
-      watched.update((name) => (name === watched.rule.metric ? candidates : index.candidates(name)), context);
+    const context = { now, isComplete, origin, failedSources, index, budget: new PairBudget() };
+    for (const watched of this.rules) watched.admit(context);
+    const admitted = this.rules.filter(({ isRefused }) => !isRefused);
+    for (const watched of admitted) watched.keepFaulty(context.budget);
+    for (const watched of admitted) watched.update(context);
     const changes = this.#changes(now);
     this.#changedRules.clear();
     return changes;

@@ -2,7 +2,7 @@
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now, reservedName } from '@starling/gossip';
 import { ClockSteps, Total } from '@starling/telemetry/machine';
-import { kindOf } from '../findings/finding-kinds.ts';
+import { findingKinds } from '../findings/finding-kinds.ts';
 import type { Reading } from '@starling/telemetry/feature';
 import { Latch } from './latch.ts';
 import type { Condition, NamedFacts } from '@starling/telemetry/records';
@@ -197,21 +197,21 @@ export class Judgement {
     if (excessOver(threshold) <= 0) return;
     if (this.#condition === null) this.#clockSteps = new ClockSteps({ monotonicMs, wallMs });
     this.isRuleChanged = false;
-    const { text, values } = this.#fillIn(value, reason);
+    const { text, values } = this.#fillIn(this.#format(value), reason);
     // The text of a user is shown as it was written, so it gets no facts for a statement.
-    const hasDefaultText = kindOf(this.name).rule?.text === this.#rule.text;
+    const hasDefaultText = findingKinds.get(this.name)?.rule?.text === this.#rule.text;
     const crossed = isCritical ? critical : threshold;
     const named = {
-      ...(hasDefaultText && values !== null && { ...values, ...facts }),
+      ...(hasDefaultText && values !== null && { ...Object.fromEntries(values), ...facts }),
       ...this.#thresholdFactsOf(crossed),
-      ...(this.#measure === 'increase' && kindOf(this.name).rule === undefined && { thresholdOf: 'increase' }),
+      ...(this.#measure === 'increase' &&
+        findingKinds.get(this.name)?.rule === undefined && { thresholdOf: 'increase' }),
       ...(facts?.['partOf'] !== undefined && { partOf: facts['partOf'] }),
       ...(isServiceRule(this.#rule) && facts),
     };
-    const { name, attributes } = withoutReplicaNumber(this.metric);
     this.#condition = {
       // Keep the id of a firing condition even if the attributes of its series have changed. A new id would end the condition.
-      id: this.#condition?.id ?? ([this.name, ...Object.values(attributes)].join(':') || name),
+      id: this.#condition?.id ?? this.#conditionId,
       severity: isCritical ? 'critical' : 'warning',
       sinceMs: this.#condition?.sinceMs ?? Math.round(wallMs),
       metric: metricId(this.metric),
@@ -223,9 +223,14 @@ export class Judgement {
     };
   }
 
+  get #conditionId(): string {
+    const { name, attributes } = withoutReplicaNumber(this.metric);
+    return [this.name, ...Object.values(attributes)].join(':') || name;
+  }
+
   /** The threshold of a default rule tells nothing if that rule watches a flag, or shows no value. */
   #thresholdFactsOf(threshold: number): NamedFacts {
-    const { rule, isFaultMetric = false } = kindOf(this.name);
+    const { rule, isFaultMetric = false } = findingKinds.get(this.name) ?? {};
     const isTelling = rule === undefined || (!isFaultMetric && threshold !== 0 && rule.text.includes('{value}'));
     const direction = this.#rule.above === undefined ? 'below' : 'above';
     const sign = this.#measure === 'age' && threshold < 0 ? '-' : '';
@@ -242,7 +247,10 @@ export class Judgement {
   }
 
   /** Returns the rule's text, and the values of its placeholders. The values are null if a placeholder has no value. */
-  #fillIn(value: number, reason: string | undefined): { readonly text: string; readonly values: NamedFacts | null } {
+  #fillIn(
+    value: string,
+    reason: string | undefined,
+  ): { readonly text: string; readonly values: ReadonlyMap<string, string> | null } {
     const { attributes } = this.metric;
     const rule = this.#rule;
     const isOfService = isServiceRule(rule);
@@ -250,13 +258,13 @@ export class Judgement {
     const valueOf = (key: string): string | undefined => {
       if (key === 'metric')
         return isOfService ? describeSubject(rule, this.metric.unit) : metricId(withoutReplicaNumber(this.metric));
-      if (key === 'value') return this.#format(value);
+      if (key === 'value') return value;
       if (key === 'over') return formatSpan(overSeconds).replace(/ 00 \w+$/, '');
       const attribute = attributeOf(attributes, key) ?? (isOfService ? selectedValueOf(rule, key) : undefined);
       if (key === 'time') return attribute ?? formatTimestamp(this.#newest);
       return key === 'reason' ? (attribute ?? reason) : attribute;
     };
-    const values = new Map([['value', this.#format(value)]]);
+    const values = new Map([['value', value]]);
     let isComplete = true;
     const text = this.#rule.text.replaceAll(/\{([^{}]+)\}/g, (placeholder, key: string) => {
       const filled = valueOf(key);
@@ -264,7 +272,7 @@ export class Judgement {
       else values.set(key, filled);
       return filled ?? placeholder;
     });
-    return { text, values: isComplete ? Object.fromEntries(values) : null };
+    return { text, values: isComplete ? values : null };
   }
 }
 

@@ -1,11 +1,12 @@
 /** Finds the series that a rule may select, so that the work of a rule grows with its own series and not with all. */
 import { groupBy, replicaLabel, withoutTag } from '@starling/contract';
-import { metricId } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature';
 import { selectingValuesOf } from '@starling/telemetry/records';
+import { readingsForRule } from './replica-readings.ts';
 import type { AttributeFilter, Rule } from './rules.ts';
-import { attributeOf, isOfMetric } from './selection.ts';
-import { seriesNamesOf } from './services/question.ts';
+import { SelectedReadings } from './selected-readings.ts';
+import { attributeOf, isOfMetric, selects } from './selection.ts';
+import { isServiceRule, seriesNamesOf } from './services/question.ts';
 
 /** The positions of the readings by the values of one label. */
 interface Postings {
@@ -19,21 +20,29 @@ interface Postings {
 export class LabelIndex {
   readonly #byName: ReadonlyMap<string, readonly Reading[]>;
   readonly #postings = new Map<string, Postings>();
-  readonly #hasRepeatedIds = new Map<string, boolean>();
+  readonly #candidates = new Map<string, readonly Reading[]>();
+  readonly #selected = new Map<string, SelectedReadings>();
 
   constructor(readings: readonly Reading[]) {
     this.#byName = groupBy(readings, ({ metric }) => metric.name);
   }
 
-  hasRepeatedIds(name: string): boolean {
-    return this.#hasRepeatedIds.getOrInsertComputed(name, () => {
-      const readings = this.#byName.get(name) ?? [];
-      return new Set(readings.map(({ metric }) => metricId(metric))).size < readings.length;
+  selectedBy(rule: Rule): SelectedReadings {
+    if (this.candidatesOf(rule).length === 0) return SelectedReadings.none;
+    return this.#selected.getOrInsertComputed(selectionKeyOf(rule), () => {
+      const readings = readingsForRule(rule, this.candidatesOf(rule));
+      return new SelectedReadings(readings.filter(({ metric }) => selects(rule, metric)));
     });
   }
 
-  /** Returns the readings that a rule may select. A share or a sum takes the count of a histogram only for want of a counter. */
+  /** Returns the readings that a rule may select. */
   candidatesOf(rule: Rule): readonly Reading[] {
+    if (!isServiceRule(rule) && rule.where === undefined) return this.#byName.get(rule.metric) ?? [];
+    return this.#candidates.getOrInsertComputed(selectionKeyOf(rule), () => this.#findCandidates(rule));
+  }
+
+  /** A share or a sum takes the count of a histogram only for want of a counter. */
+  #findCandidates(rule: Rule): readonly Reading[] {
     const names = seriesNamesOf(rule);
     if (rule.quantile !== undefined) return names.flatMap((name) => this.candidates(name, rule.where));
     const [preferred = rule.metric, other] = names;
@@ -58,6 +67,15 @@ export class LabelIndex {
     }
     return fewest?.map((position) => readings[position] as Reading) ?? readings;
   }
+}
+
+const selectionKeys = new WeakMap<Rule, string>();
+
+/** Rules with the same key select the same readings. */
+function selectionKeyOf(rule: Rule): string {
+  return selectionKeys.getOrInsertComputed(rule, () =>
+    JSON.stringify([seriesNamesOf(rule), rule.sum, rule.where, rule.except]),
+  );
 }
 
 /** Lists each reading under all texts with which `fits` compares a pattern. */

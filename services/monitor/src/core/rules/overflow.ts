@@ -3,7 +3,8 @@ import { kindOf } from '../findings/finding-kinds.ts';
 import { type Condition, maxConditions } from '@starling/telemetry/records';
 
 export function ruleOf({ id }: Pick<Condition, 'id'>): string {
-  return id.split(':', 1)[0] ?? id;
+  const end = id.indexOf(':');
+  return end === -1 ? id : id.slice(0, end);
 }
 
 /**
@@ -31,9 +32,10 @@ export function worstFirst(conditions: readonly Condition[], previousIds: readon
   const placeOf = ({ id }: Condition): number => places.get(id) ?? places.size;
   const excessOf = ({ value, threshold }: Condition): number => Math.abs(value - threshold);
   const turns = new Map<string, number>();
-  return [...conditions]
-    .sort((a, b) => placeOf(a) - placeOf(b) || excessOf(b) - excessOf(a))
-    .map((condition) => {
+  return conditions
+    .map((condition) => ({ condition, place: placeOf(condition), excess: excessOf(condition) }))
+    .sort((a, b) => a.place - b.place || b.excess - a.excess)
+    .map(({ condition }) => {
       const group = `${condition.severity} ${ruleOf(condition)}`;
       const turn = turns.get(group) ?? 0;
       turns.set(group, turn + 1);

@@ -101,15 +101,16 @@ export function summarizeRules(
     return series;
   };
   const allMetrics = programSeries.length === 0 ? metrics : [...metrics, ...programSeries];
-  const summaries = rules.map(({ name, rule, ownMetrics: own, isUnmatched }) => {
+  const summaries = rules.map((watched) => {
+    const { name, rule, ownCount, isUnmatched } = watched;
     const definition = rule === defaults.get(name) ? '' : describeRule(rule);
     // Resting series also count before the rule has settled, or the other nodes would report the rule after each restart.
-    const mayRest = rule.expectsValues === true && (isUnmatched || own.length === 0);
+    const mayRest = rule.expectsValues === true && (isUnmatched || ownCount === 0);
     const matched = mayRest
-      ? [...own, ...findRestingSeries(rule, metrics, storedOnce), ...selectedBy(rule, programSeries)]
-      : own;
+      ? [...watched.ownMetrics, ...findRestingSeries(rule, metrics, storedOnce), ...selectedBy(rule, programSeries)]
+      : [];
     const mismatch = isUnmatched ? describeUnmatched(rule, matched, allMetrics) : '';
-    return { name, definition, series: own.length || matched.length, mismatch };
+    return { name, definition, series: ownCount || matched.length, mismatch };
   });
   summaries.sort(
     (a, b) =>
@@ -146,7 +147,7 @@ export function reportOwnRules(
   return rules.map((watched) => {
     const { name, rule, unusedPatterns } = watched;
     const budgetCut = describeBudgetCut(watched);
-    const hasOwnSeries = watched.isRefused || watched.ownMetrics.length > 0;
+    const hasOwnSeries = watched.isRefused || watched.ownCount > 0;
     const isUnmatched = rule.expectsValues === true && !hasOwnSeries && selectedBy(rule, programSeries).length === 0;
     const mismatch = isUnmatched ? [describeMismatch(rule, [...metrics, ...programSeries])] : [];
     const named =

@@ -98,9 +98,9 @@ export function fits(filter: AttributeFilter, attributes: Attributes, fitsUnknow
 
 /** Matches a value against a pattern in which `*` stands for any text. */
 function fitsPattern(pattern: string, value: string): boolean {
+  if (!pattern.includes('*')) return value === pattern;
   const [first = '', ...others] = pattern.split('*');
-  const last = others.pop();
-  if (last === undefined) return value === first;
+  const last = others.pop() ?? '';
   if (!value.startsWith(first)) return false;
   let position = first.length;
   for (const part of others) {

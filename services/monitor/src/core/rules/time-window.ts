@@ -6,20 +6,14 @@ const maxPoints = 60;
  */
 const minPauseMs = 150_000;
 
-interface Point {
-  readonly atMs: number;
-  readonly value: number;
-  /**
-   * The time-weighted sum of the values since the previous data point. Each point stores its own sum instead of a
-   * running total, because one huge value would ruin the precision of a running total for ever.
-   */
-  readonly sum: number;
-  /**
-   * The duration that this data point covers, in milliseconds. It is an integer, because a fractional duration would
-   * cause rounding errors in the time-weighted mean.
-   */
-  readonly weight: number;
-}
+/**
+ * The numbers of one data point. A node may have 25,000 windows, and an object for each point would take 130 MiB.
+ * - `atMs` is an integer, because a fractional duration would cause rounding errors in the time-weighted mean.
+ * - `sum` is the time-weighted sum of the values since the previous point. Each point stores its own sum instead of a running
+ *   total, because one huge value would ruin the precision of a running total for ever.
+ */
+const fields = { atMs: 0, value: 1, sum: 2 } as const;
+const pointSize = 3;
 
 /** A sliding time window over one metric series. A long gap between two values empties the window. */
 export class TimeWindow {
@@ -28,8 +22,11 @@ export class TimeWindow {
    * The sliding window's data points, oldest first. Once the window is full, the oldest point is at least one window
    * length old.
    */
-  #points: Point[];
-  #newest: Point;
+  #points = new Float64Array(2 * pointSize);
+  /** The index of the newest point. */
+  #last = 0;
+  /** True if the newest point is so close to its predecessor that the next value joins the newest point. */
+  #isLastOpen = false;
 
   /**
    * Starts a sliding window with its first value. A length of 0 keeps only the newest value; the length may be
@@ -37,46 +34,44 @@ export class TimeWindow {
    */
   constructor(lengthSeconds: number, value: number, atMs: number) {
     this.#lengthMs = lengthSeconds * 1_000;
-    this.#newest = { atMs, value, sum: 0, weight: 0 };
-    this.#points = [this.#newest];
+    this.#begin(value, Math.round(atMs));
   }
 
-  add(value: number, atMs: number): void {
-    const last = this.#newest;
-    const weight = Math.round(atMs - last.atMs);
-    const open = last === this.#points.at(-1) ? { sum: 0, weight: 0 } : last;
-    this.#newest = { atMs, value, sum: open.sum + (weight === 0 ? 0 : value * weight), weight: open.weight + weight };
-    const isPause = atMs - last.atMs > Math.max(minPauseMs, this.#lengthMs / 10);
-    if (isPause) this.#points = [this.#newest];
-    else if (atMs - (this.#points.at(-1) as Point).atMs >= this.#lengthMs / maxPoints) this.#points.push(this.#newest);
-    while (this.#points.length > 1 && (this.#points[1] as Point).atMs <= atMs - this.#lengthMs) this.#points.shift();
+  add(value: number, exactMs: number): void {
+    const atMs = Math.round(exactMs);
+    const weight = atMs - this.#timeOf(this.#last);
+    if (weight > Math.max(minPauseMs, this.#lengthMs / 10)) return this.#begin(value, atMs);
+    const earlierSum = this.#isLastOpen ? this.#read(this.#last, fields.sum) : 0;
+    if (!this.#isLastOpen) this.#append();
+    this.#writeLast(atMs, value, earlierSum + (weight === 0 ? 0 : value * weight));
+    this.#isLastOpen = atMs - this.#timeOf(this.#last - 1) < this.#lengthMs / maxPoints;
+    let expired = 0;
+    while (expired < this.#last && this.#timeOf(expired + 1) <= atMs - this.#lengthMs) expired += 1;
+    if (expired === 0) return;
+    this.#points.copyWithin(0, expired * pointSize);
+    this.#last -= expired;
   }
 
   /** Continues with a total after a time without values. That time and its increase do not count, as if it had not passed. */
   resume(total: number, atMs: number): void {
-    const last = this.#newest;
-    if (atMs - last.atMs > minPauseMs) return this.add(total, atMs);
-    const shift = (point: Point): Point => ({
-      ...point,
-      atMs: point.atMs + atMs - last.atMs,
-      value: point.value + total - last.value,
-    });
-    const isNewestKept = last === this.#points.at(-1);
-    this.#points = this.#points.map(shift);
-    this.#newest = isNewestKept ? (this.#points.at(-1) as Point) : shift(last);
+    const gapMs = Math.round(atMs) - this.#timeOf(this.#last);
+    if (gapMs > minPauseMs) return this.add(total, atMs);
+    const increase = total - this.newest;
+    for (let index = 0; index <= this.#last; index++)
+      this.#points.set([this.#timeOf(index) + gapMs, this.#read(index, fields.value) + increase], index * pointSize);
   }
 
   /** True once the collected values span the whole length of the sliding window. */
   get isFull(): boolean {
-    return this.#newest.atMs - this.#oldest.atMs >= this.#lengthMs;
+    return this.#timeOf(this.#last) - this.#timeOf(0) >= this.#lengthMs;
   }
 
   get newest(): number {
-    return this.#newest.value;
+    return this.#read(this.#last, fields.value);
   }
 
   get mean(): number {
-    return meanOf(this.#allPoints);
+    return this.#meanBetween(0, this.#last);
   }
 
   /**
@@ -84,13 +79,12 @@ export class TimeWindow {
    * one quarter to the next is returned. A single jump is therefore not mistaken for a trend.
    */
   get trend(): number {
-    const last = this.#points.length - 1;
+    const last = this.#last - Number(this.#isLastOpen);
     if (last < 4) return this.rate;
-    const all = this.#allPoints;
     const bounds = [0, 1, 2, 3].map((quarter) => Math.round((quarter * last) / 4));
     const quarters = bounds.map((from, i) => {
-      const points = all.slice(from, (bounds[i + 1] ?? all.length) + 1);
-      return { mean: meanOf(points), seconds: ((points[0] as Point).atMs + (points.at(-1) as Point).atMs) / 2_000 };
+      const to = bounds[i + 1] ?? this.#last;
+      return { mean: this.#meanBetween(from, to), seconds: (this.#timeOf(from) + this.#timeOf(to)) / 2_000 };
     });
     const slopes = quarters.slice(1).map(({ mean, seconds }, i) => {
       const before = quarters[i] as (typeof quarters)[number];
@@ -101,30 +95,50 @@ export class TimeWindow {
 
   /** The increase over the sliding window: its newest value minus its oldest value. */
   get increase(): number {
-    return this.newest - this.#oldest.value;
+    return this.newest - this.#read(0, fields.value);
   }
 
   /** The increase per second over the sliding window; 0 if it has a single value. */
   get rate(): number {
-    const seconds = (this.#newest.atMs - this.#oldest.atMs) / 1_000;
+    const seconds = (this.#timeOf(this.#last) - this.#timeOf(0)) / 1_000;
     return seconds === 0 ? 0 : this.increase / seconds;
   }
 
-  get #oldest(): Point {
-    return this.#points[0] as Point;
+  #begin(value: number, atMs: number): void {
+    this.#last = 0;
+    this.#isLastOpen = false;
+    this.#writeLast(atMs, value, 0);
   }
 
-  get #allPoints(): readonly Point[] {
-    return this.#newest === this.#points.at(-1) ? this.#points : [...this.#points, this.#newest];
+  #append(): void {
+    this.#last += 1;
+    if (this.#last * pointSize < this.#points.length) return;
+    // Beside the points within its length, a window has an older point, an open point and the point that replaces the oldest.
+    const points = new Float64Array(Math.min(4 * this.#last, Math.max(maxPoints + 3, this.#last + 1)) * pointSize);
+    points.set(this.#points);
+    this.#points = points;
   }
-}
 
-/** Returns the time-weighted mean over the period from the first to the last of the data points. */
-function meanOf(points: readonly Point[]): number {
-  let [sum, weight] = [0, 0];
-  for (const point of points.slice(1)) {
-    sum += point.sum;
-    weight += point.weight;
+  #writeLast(atMs: number, value: number, sum: number): void {
+    const offset = this.#last * pointSize;
+    this.#points[offset + fields.atMs] = atMs;
+    this.#points[offset + fields.value] = value;
+    this.#points[offset + fields.sum] = sum;
   }
-  return weight === 0 ? (points.at(-1) as Point).value : sum / weight;
+
+  #read(index: number, field: number): number {
+    return this.#points[index * pointSize + field] as number;
+  }
+
+  #timeOf(index: number): number {
+    return this.#read(index, fields.atMs);
+  }
+
+  /** Returns the time-weighted mean over the period between two points. */
+  #meanBetween(from: number, to: number): number {
+    let sum = 0;
+    for (let index = from + 1; index <= to; index++) sum += this.#read(index, fields.sum);
+    const weight = this.#timeOf(to) - this.#timeOf(from);
+    return weight === 0 ? this.#read(to, fields.value) : sum / weight;
+  }
 }

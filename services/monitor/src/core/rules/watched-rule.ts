@@ -6,11 +6,13 @@ import type { Reading } from '@starling/telemetry/feature';
 import { writtenLabelsOf } from './masked-labels.ts';
 import { Judgement, type JudgementState } from './judgement.ts';
 import { type Condition, maxConditions } from '@starling/telemetry/records';
-import { isAlwaysTracked, needsTracking, type PairBudget } from './pair-budget.ts';
+import type { LabelIndex } from './label-index.ts';
+import { countAlwaysTracked, isAlwaysTracked, needsTracking, type PairBudget } from './pair-budget.ts';
 import { isRecorded } from './recorded-readings.ts';
-import { oneForEachId, readingsForRule } from './replica-readings.ts';
+import { oneForEachId } from './replica-readings.ts';
 import type { Rule } from './rules.ts';
-import { findUnusedParts, selects, tracks } from './selection.ts';
+import { SelectedReadings } from './selected-readings.ts';
+import { findUnusedParts, tracks } from './selection.ts';
 import { isServiceRule } from './services/question.ts';
 import { countsSameEvents, type Origin, ServiceValues } from './services/service-values.ts';
 
@@ -58,8 +60,8 @@ export class WatchedRule {
   #rule: Rule;
   /** The tracked series, by series id. */
   readonly #series = new Map<string, WatchedSeries>();
-  /** The newest reading of each series that has no state of its own (pair-budget.ts), by series id. */
-  readonly #untracked = new Map<string, Reading>();
+  /** The newest readings. A series that is among them but not tracked has no state of its own (pair-budget.ts). */
+  #selected = SelectedReadings.none;
   /** The number of series that are tracked only because they fire, have fired lately or lack a value. */
   #faultyCount = 0;
   /** The id of the origin whose series do not fit in the budget; null while the rule is evaluated. */
@@ -70,6 +72,8 @@ export class WatchedRule {
   leftOutCount = 0;
   /** The new ids of the series that were renamed in the last update, by their old ids. */
   readonly #renamed = new Map<string, string>();
+  /** The ids of the tracked series by their identities. An update builds this index when it first needs it. */
+  #idsByIdentity: ReadonlyMap<Reading['identity'], readonly string[]> | null = null;
   /**
    * When all metrics were first measured after this rule was loaded or edited, by the monotonic clock; null until then.
    */
@@ -113,16 +117,30 @@ export class WatchedRule {
   }
 
   get seriesCount(): number {
-    return this.#series.size + this.#untracked.size;
+    return this.#series.size + this.#untrackedCount;
   }
 
   /** The series that the rule itself selects, without the series of its fallback. */
   get ownMetrics(): MetricDefinition[] {
     if (isServiceRule(this.#rule)) return this.#serviceValues?.metrics ?? [];
-    const tracked = this.#tracked.filter(({ judgement }) => judgement.rule !== this.#rule.fallback);
-    const metrics = tracked.map(({ judgement }) => judgement.metric);
-    for (const { metric } of this.#untracked.values()) metrics.push(metric);
-    return metrics;
+    return [...this.#ownTracked.map(({ judgement }) => judgement), ...this.#untracked].map(({ metric }) => metric);
+  }
+
+  get ownCount(): number {
+    return isServiceRule(this.#rule) ? this.ownMetrics.length : this.#ownTracked.length + this.#untrackedCount;
+  }
+
+  get #ownTracked(): WatchedSeries[] {
+    return this.#tracked.filter(({ judgement }) => judgement.rule !== this.#rule.fallback);
+  }
+
+  get #untracked(): IteratorObject<Reading> {
+    return this.#selected.measurable.values().filter(({ metric }) => !this.#series.has(metricId(metric)));
+  }
+
+  get #untrackedCount(): number {
+    const { measurable } = this.#selected;
+    return this.#series.keys().reduce((count, id) => count - Number(measurable.has(id)), measurable.size);
   }
 
   get #tracked(): WatchedSeries[] {
@@ -131,16 +149,13 @@ export class WatchedRule {
 
   /** Returns all tracked series, and at most `maxUntracked` other series with a state that is made for the caller. */
   listSeries(maxUntracked: number): WatchedSeries[] {
-    const untracked = this.#untracked
-      .values()
-      .take(maxUntracked)
-      .map((reading) => {
-        const series = this.#newSeries(reading);
-        // Without a time window, the value does not depend on the time.
-        if (series.judgement.canEvaluate(reading.value))
-          series.judgement.add(reading.value, reading, { monotonicMs: 0, wallMs: 0 });
-        return series;
-      });
+    const untracked = this.#untracked.take(maxUntracked).map((reading) => {
+      const series = this.#newSeries(reading);
+      // Without a time window, the value does not depend on the time.
+      if (series.judgement.canEvaluate(reading.value))
+        series.judgement.add(reading.value, reading, { monotonicMs: 0, wallMs: 0 });
+      return series;
+    });
     return [...this.#series.values(), ...untracked];
   }
 
@@ -162,7 +177,7 @@ export class WatchedRule {
   }
 
   get #hasOwnSeries(): boolean {
-    return this.#untracked.size > 0 || this.#tracked.some(({ judgement }) => judgement.rule !== this.#rule.fallback);
+    return this.#selected.measurable.size > 0 || this.#ownTracked.length > 0;
   }
 
   /**
@@ -192,26 +207,23 @@ export class WatchedRule {
       if (applied === undefined || missingSinceMs !== null) this.#series.delete(id);
       else judgement.changeRule(applied);
     }
-    for (const [id, { metric }] of this.#untracked) if (!tracks(rule, metric)) this.#untracked.delete(id);
+    this.#selected = new SelectedReadings([...this.#untracked].filter(({ metric }) => tracks(rule, metric)));
   }
 
-  /**
-   * Takes the rule's part of the budget, or refuses the rule. Only a complete measurement of the same origin ends a refusal.
-   * @param candidates the readings that the rule may select
-   */
-  admit(candidates: readonly Reading[], { budget, isComplete, origin }: UpdateContext): void {
+  /** Takes the rule's part of the budget, or refuses the rule. Only a complete measurement of the same origin ends a refusal. */
+  admit({ index, budget, isComplete, origin }: UpdateContext): void {
     const refused = this.#refusedOrigin;
     if (refused !== null && (!isComplete || (refused !== origin.id && origin.presentIds.has(refused)))) return;
     const rule = this.#rule;
-    const isTracked = (reading: Reading): boolean => isAlwaysTracked(rule, reading) && selects(rule, reading.metric);
     // The candidates count even if the rule is then refused, which bounds the time of this check too.
     const fits =
-      budget.take(candidates.length) && budget.track(readingsForRule(rule, candidates).filter(isTracked).length);
+      budget.examine(rule, index.candidatesOf(rule).length) &&
+      budget.track(countAlwaysTracked(rule, index.selectedBy(rule)));
     this.#refusedOrigin = fits ? null : origin.id;
     if (fits) return;
     this.#serviceValues = null;
     this.#series.clear();
-    this.#untracked.clear();
+    this.#selected = SelectedReadings.none;
     this.#faultyCount = this.leftOutCount = 0;
   }
 
@@ -220,23 +232,24 @@ export class WatchedRule {
     budget.keep(this.#faultyCount);
   }
 
-  /** Evaluates the rule against a new measurement. `readingsOf` returns the series of a metric, given its name. */
-  update(readingsOf: (name: string) => readonly Reading[], context: UpdateContext): void {
+  /** Evaluates the rule against a new measurement. */
+  update(context: UpdateContext): void {
+    const { isComplete, index } = context;
     const { fallback } = this.#rule;
     this.#renamed.clear();
-    if (context.isComplete) this.leftOutCount = 0;
+    this.#idsByIdentity = null;
+    if (isComplete) this.leftOutCount = 0;
+    const own = this.#ownReadings(context);
+    // Most rules have no series in the frequent measurements.
+    if (!isComplete && own.all.length === 0 && fallback === undefined) return;
+    if (isComplete) this.#trackVanished(own, context);
     const readings = new Map<string, Reading>();
-    const own = this.#ownReadings(readingsOf(this.#rule.metric), context);
-    // Of several readings with one id only the first counts, which the shortcut cannot tell.
-    const others = context.hasRepeatedIds(this.#rule.metric) ? own : own.filter((reading) => !this.#staysGood(reading));
-    this.#judge(this.#rule, () => others, readings, context);
-    if (fallback !== undefined && !this.#hasOwnSeries) this.#judge(fallback, readingsOf, readings, context);
+    this.#judge(this.#rule, this.#needingState(own, context), readings, context);
+    this.#selected = isComplete ? own : this.#selected.updatedBy(own);
+    if (fallback !== undefined && !this.#hasOwnSeries)
+      this.#judge(fallback, index.selectedBy(fallback).all, readings, context);
     this.#shareStarts();
-    if (!context.isComplete) return;
-    const presentCount =
-      own.length - others.length + [...readings.keys()].filter((id) => this.#untracked.has(id)).length;
-    if (presentCount < this.#untracked.size)
-      this.#trackVanished(new Set(own.map(({ metric }) => metricId(metric))), context);
+    if (!isComplete) return;
     this.#findGaps(readings, context);
     const isFaulty = ({ judgement: { rule, metric }, identity }: WatchedSeries): boolean =>
       !isAlwaysTracked(rule, { metric, identity });
@@ -268,12 +281,12 @@ export class WatchedRule {
 
   /** The number of series that are worth saving across a restart. */
   get savedCount(): number {
-    return this.#tracked.filter(isWorthSaving).length + (this.#rule.expectsValues === true ? this.#untracked.size : 0);
+    return this.#tracked.filter(isWorthSaving).length + (this.#rule.expectsValues === true ? this.#untrackedCount : 0);
   }
 
   /** Returns at most `limit` series to save across a restart. Series with a firing condition come first. */
   save(limit: number): SavedSeries[] {
-    const untracked = this.#untracked.values().take(this.#rule.expectsValues === true ? limit : 0);
+    const untracked = this.#untracked.take(this.#rule.expectsValues === true ? limit : 0);
     return [...this.#tracked.filter(isWorthSaving), ...untracked.map((reading) => this.#newSeries(reading))]
       .sort((a, b) => Number(b.judgement.condition !== null) - Number(a.judgement.condition !== null))
       .slice(0, limit)
@@ -287,49 +300,49 @@ export class WatchedRule {
   }
 
   /** A rule of whole services gets one reading for each service, and needs a complete measurement for that. */
-  #ownReadings(candidates: readonly Reading[], { isComplete, origin, now }: UpdateContext): readonly Reading[] {
+  #ownReadings({ index, isComplete, origin, now }: UpdateContext): SelectedReadings {
     const rule = this.#rule;
-    const readings = readingsForRule(rule, candidates);
-    if (!isServiceRule(rule)) return readings;
-    if (!isComplete) return [];
-    const selected = readings.filter(({ metric }) => selects(rule, metric));
-    return (this.#serviceValues ??= new ServiceValues()).update(rule, selected, origin, now.monotonicMs);
+    if (!isServiceRule(rule)) return index.selectedBy(rule);
+    if (!isComplete) return SelectedReadings.none;
+    const selected = [...index.selectedBy(rule).byId.values()];
+    this.#serviceValues ??= new ServiceValues();
+    return new SelectedReadings(this.#serviceValues.update(rule, selected, origin, now.monotonicMs));
   }
 
-  #judge(
-    rule: Rule,
-    readingsOf: (name: string) => readonly Reading[],
-    seen: Map<string, Reading>,
-    context: UpdateContext,
-  ): void {
-    for (const reading of readingsOf(rule.metric)) {
-      if (!tracks(rule, reading.metric)) continue;
+  /** Returns the readings of the series that have a state or get one. Most pairs have a good value, and end here. */
+  #needingState({ all, byId, hasRepeatedIds }: SelectedReadings, context: UpdateContext): readonly Reading[] {
+    const rule = this.#rule;
+    const needing = new Set<string>(this.#series.keys().filter((id) => byId.has(id)));
+    for (const [id, reading] of byId) {
+      if (!needsTracking(rule, reading) || needing.has(id)) continue;
+      if (isAlwaysTracked(rule, reading) || this.#isIgnored(id, reading) || this.#takeRoom(context)) needing.add(id);
+    }
+    const isNeeded = ({ metric }: Reading): boolean => needing.has(metricId(metric));
+    // A renamed series may take the id of another series, so the order of the measurement matters.
+    const needsOrder = hasRepeatedIds || needing.size === byId.size;
+    return needsOrder ? all.filter(isNeeded) : Array.from(needing, (id) => byId.get(id) as Reading);
+  }
+
+  /** A series that cannot be measured counts only if the rule has known it. */
+  #isIgnored(id: string, { isUnmeasurable }: Reading): boolean {
+    return isUnmeasurable === true && !this.#series.has(id) && !this.#selected.measurable.has(id);
+  }
+
+  #judge(rule: Rule, readings: readonly Reading[], seen: Map<string, Reading>, context: UpdateContext): void {
+    for (const reading of readings) {
       const id = metricId(reading.metric);
       if (seen.has(id) || this.#awaitsOtherSource(id, reading, context.failedSources)) continue;
       seen.set(id, reading);
-      const isKnown = this.#series.has(id) || this.#untracked.has(id);
-      if (!isKnown || this.#inheritsCondition(id, reading)) this.#continueRenamed(rule, reading);
-      if (!isKnown && !this.#series.has(id) && reading.isUnmeasurable === true) continue;
-      if (rule === this.#rule && this.#staysUntracked(id, reading, context)) this.#untracked.set(id, reading);
-      else this.#addReading(rule, id, reading, context.now);
+      if (!this.#series.has(id) || this.#inheritsCondition(id, reading)) this.#continueRenamed(rule, reading);
+      if (this.#isIgnored(id, reading) || (rule === this.#rule && this.#dropsState(id, reading, context.now))) continue;
+      this.#addReading(rule, id, reading, context.now);
     }
   }
 
-  /** The shortcut for most pairs: takes a good value of an untracked series, and returns false for any other reading. */
-  #staysGood(reading: Reading): boolean {
+  /** Drops the state of a series that has been good for long enough, and returns true if it has done so. */
+  #dropsState(id: string, reading: Reading, { monotonicMs }: Now): boolean {
     if (needsTracking(this.#rule, reading)) return false;
-    const id = metricId(reading.metric);
-    if (!this.#untracked.has(id)) return false;
-    this.#untracked.set(id, reading);
-    return true;
-  }
-
-  /** Returns true if the series needs no state, or if the budget has no room for its state. Drops a needless state. */
-  #staysUntracked(id: string, reading: Reading, context: UpdateContext): boolean {
-    const tracked = this.#series.get(id);
-    if (needsTracking(this.#rule, reading))
-      return tracked === undefined && !isAlwaysTracked(this.#rule, reading) && !this.#takeRoom(context);
-    return tracked === undefined || (tracked.judgement.isBlank(context.now.monotonicMs) && this.#series.delete(id));
+    return this.#series.get(id)?.judgement.isBlank(monotonicMs) === true && this.#series.delete(id);
   }
 
   /** Returns true if one more faulty series may be tracked. Each rule may track as many as a node can publish. */
@@ -342,30 +355,20 @@ export class WatchedRule {
 
   #addReading(rule: Rule, id: string, reading: Reading, now: Now): void {
     const { metric, value, sources, identity } = reading;
-    this.#track(id);
-    const known = this.#series.get(id)?.judgement;
+    const earlier = this.#selected.measurable.get(id);
+    if (earlier !== undefined && !this.#series.has(id) && rule === this.#rule)
+      this.#series.set(id, this.#newSeries(earlier));
+    const series = this.#series.get(id);
+    const known = series?.judgement;
     const isSame = known !== undefined && isSameKind(known.metric, metric);
     const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
     const hasValue = judgement.canEvaluate(value);
     if (hasValue) judgement.add(value, reading, now);
-    if (hasValue || known === undefined)
-      this.#series.set(id, {
-        judgement,
-        sources,
-        identity,
-        missingSinceMs: null,
-        gap: null,
-        hasValue,
-        isAwaited: !hasValue,
-      });
-  }
-
-  /** Gives an untracked series a state. */
-  #track(id: string): void {
-    const reading = this.#untracked.get(id);
-    if (reading === undefined) return;
-    this.#untracked.delete(id);
-    this.#series.set(id, this.#newSeries(reading));
+    if (!hasValue && series !== undefined) return;
+    const state = { judgement, sources, identity, missingSinceMs: null, gap: null, hasValue, isAwaited: !hasValue };
+    // A new object for each measurement would outlive the young generation, and the heap would grow by 100 MiB.
+    if (series === undefined) this.#series.set(id, state);
+    else Object.assign(series, state);
   }
 
   #newSeries({ metric, value, sources, identity }: Reading): WatchedSeries {
@@ -375,11 +378,12 @@ export class WatchedRule {
   }
 
   /** Tracks the untracked series that a complete measurement lacks, so that they can be reported as missing. */
-  #trackVanished(presentIds: ReadonlySet<string>, context: UpdateContext): void {
-    for (const id of this.#untracked.keys()) {
-      if (presentIds.has(id)) continue;
-      if (this.#rule.expectsValues === true && this.#takeRoom(context)) this.#track(id);
-      else this.#untracked.delete(id);
+  #trackVanished(present: SelectedReadings, context: UpdateContext): void {
+    if (this.#rule.expectsValues !== true) return;
+    for (const reading of present.vanishedSince(this.#selected)) {
+      const id = metricId(reading.metric);
+      if (this.#series.has(id) || isAlwaysTracked(this.#rule, reading)) continue;
+      if (this.#takeRoom(context)) this.#series.set(id, this.#newSeries(reading));
     }
   }
 
@@ -397,7 +401,14 @@ export class WatchedRule {
   #inheritsCondition(id: string, { replica, identity }: Reading): boolean {
     const present = this.#series.get(id);
     if (!replica || present?.identity === identity || present?.judgement.condition !== null) return false;
-    return this.#tracked.some((other) => other.identity === identity && other.judgement.condition !== null);
+    return this.#idsWith(identity).some((other) => this.#series.get(other)?.judgement.condition !== null);
+  }
+
+  #idsWith(identity: Reading['identity']): string[] {
+    if (identity === undefined) return [];
+    const identityOf = (id: string): Reading['identity'] => this.#series.get(id)?.identity;
+    this.#idsByIdentity ??= Map.groupBy(this.#series.keys(), identityOf);
+    return (this.#idsByIdentity.get(identity) ?? []).filter((id) => identityOf(id) === identity);
   }
 
   /** If a known series reappears under a new name, moves its state and its condition to the new name. */
@@ -413,9 +424,7 @@ export class WatchedRule {
   }
 
   #formerIdOf({ name, attributes }: MetricDefinition, identity: Reading['identity']): string | undefined {
-    const isSame = (other: WatchedSeries): boolean =>
-      other.identity === identity && other.judgement.metric.name === name;
-    const formerId = identity === undefined ? undefined : [...this.#series].find(([, other]) => isSame(other))?.[0];
+    const formerId = this.#idsWith(identity).find((id) => this.metricOf(id)?.name === name);
     const written = writtenLabelsOf(attributes);
     // The stored conditions of release 0.7.0 have the written labels.
     return formerId ?? (written && metricId({ name, attributes: { ...attributes, ...written } }));
@@ -480,8 +489,7 @@ export interface UpdateContext {
   readonly isComplete: boolean;
   readonly origin: Origin;
   readonly budget: PairBudget;
-  /** Returns true if two readings of the metric with this name have one id. */
-  readonly hasRepeatedIds: (name: string) => boolean;
+  readonly index: LabelIndex;
   /** The metric sources, such as exporters, that cannot be read at present, named as in `Reading.sources`. */
   readonly failedSources: ReadonlySet<string>;
 }

@@ -105,9 +105,7 @@ class ServiceValue {
 
   take(rule: Rule, readings: readonly Reading[], origin: Origin, nowMs: number): void {
     const previous = this.#parts.get(origin.id);
-    // Of several readings with one id, only the first counts.
-    const byId = new Map(readings.toReversed().map((reading) => [metricId(reading.metric), reading]));
-    const known = [...byId.values()].filter(({ value }) => Number.isFinite(value));
+    const known = readings.filter(({ value }) => Number.isFinite(value));
     const newestMs = known.reduce((newest, { readAtMs = nowMs }) => Math.max(newest, readAtMs), -Infinity);
     // A program creates a counter with its first event, so a running program without the series has had no event.
     const isIdle = readings.length === 0 && !this.#isGauge;
@@ -117,7 +115,7 @@ class ServiceValue {
     if (replicas !== previous?.replicas) this.#partialUntilMs = nowMs + changeMs;
     if (readings.some(isUnknown)) this.#partialUntilMs = nowMs + changeMs;
     this.#parts.set(origin.id, {
-      metrics: readings.length === 0 ? (previous?.metrics ?? []) : [...byId.values()].map(({ metric }) => metric),
+      metrics: readings.length === 0 ? (previous?.metrics ?? []) : readings.map(({ metric }) => metric),
       counters: this.#isGauge ? new Map() : this.#count(rule, known, previous?.counters, nowMs),
       level: known.reduce((sum, { value = 0 }) => sum + value, 0),
       readAtMs,
@@ -139,7 +137,10 @@ class ServiceValue {
       const level = parts.reduce((sum, part) => sum + part.level, 0);
       const value = this.#advance(rule, level, endMs, nowMs);
       const reason = this.#lacksBuckets(rule) ? undefined : undecided;
-      return { ...about, value, reason,
+      return {
+        ...about,
+        value,
+        reason,
         ...(service !== undefined && { facts: factsOfService(rule, service, this.#isGauge) }),
       };
     }
