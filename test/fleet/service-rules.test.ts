@@ -117,10 +117,9 @@ story(
       /slow: p95 of request_seconds above 0.5.*\n {2}warning/,
     );
     const { incidents } = await fleet.api('listWholeIncidents');
-    const reports = await Promise.all(incidents.map(({ id }) => fleet.api('getIncidentReport', { params: { id } })));
-    expect(reports.flatMap(({ report }) => report.series)).toContainEqual(
-      expect.objectContaining({ metric, filter: 'service="shop"', quantile: '0.95', threshold: 0.5 }),
-    );
+    const id = incidents.find((incident) => JSON.stringify(incident).includes('p95'))?.id ?? '';
+    const { report } = await fleet.api('getIncidentReport', { params: { id } });
+    expect(report.series).toMatchObject([{ metric, filter: 'service="shop"', quantile: '0.95', threshold: 0.5 }]);
 
     await rollOut(fleet, 3, traffic);
     evaluatorOf(fleet).node.restart();

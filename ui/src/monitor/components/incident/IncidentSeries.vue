@@ -19,10 +19,10 @@ const bands = [{ fromMs, toMs: untilMs ?? Number.MAX_SAFE_INTEGER, colour, label
 <template>
   <div v-if="series.length > 0" class="chart-grid">
     <SeriesChart
-      v-for="{ title, metric, by, filter, node, threshold } in series"
+      v-for="{ title, metric, threshold, ...fields } in series"
       :key="title"
       :title="title"
-      :question="questionOf(metric, { by, filter, node })"
+      :question="questionOf(metric, fields)"
       :time-window="timeWindow"
       :threshold="threshold"
       :ticks-of="() => ticks"
