@@ -212,7 +212,7 @@ story(
 
 story(
   'a text file gets the same rules, and its machine is their subject',
-  { machines: hosts(1), warmUp: '1s' },
+  { machines: hosts(2), warmUp: '1s' },
   async ({ fleet, untilFindings }) => {
     const traffic = Object.assign(new Traffic(), { bad: { status: 500, seconds: 0.9 } });
     const page = traffic.page(() => fleet.nowMs);

@@ -173,6 +173,8 @@ export interface Reading {
   readonly isUnmeasurable?: boolean;
   /** The name of the container or pod that has this series. Empty while no replica of the service has the series. */
   readonly replica?: string | undefined;
+  /** True if a counter has missed events since its last reading, because a replica has started or ended. */
+  readonly isInterrupted?: boolean;
 }
 
 /**

@@ -24,6 +24,8 @@ export class Services {
   readonly #byService = new Map<string, Application>();
   /** The monotonic time of the recorder's last measurement. */
   #recordedAtMs = Number.NEGATIVE_INFINITY;
+  /** The monotonic time of the last readings for the rules. */
+  #readAtMs = Number.NEGATIVE_INFINITY;
   #isFirstRound = true;
 
   /** The obstacle of each application that has one, by service. */
@@ -65,7 +67,10 @@ export class Services {
 
   /** Returns the series for the rules. An unknown value with a reason keeps a condition, and raises no `no-data`. */
   readings(nowMs: number): RankedReading[] {
-    return [...this.#byService.values()].flatMap(({ series, source, state, lostReplicas }) => {
+    const sinceMs = this.#readAtMs;
+    this.#readAtMs = nowMs;
+    return [...this.#byService.values()].flatMap(({ series, source, state, lostReplicas, interruptedUntilMs }) => {
+      const isInterrupted = sinceMs < interruptedUntilMs;
       const sources = [source];
       return series
         .flatMap(({ replicas }) => replicas)
@@ -74,7 +79,7 @@ export class Services {
           const value = state === 'known' ? one.read('rules', nowMs) : undefined;
           const isLost = state === 'lost' || lostReplicas.has(replica);
           const reason = value === undefined && !isLost ? 'the application gives no value at present' : undefined;
-          return { metric, value, reason, sources, replica, rank: 'application' };
+          return { metric, value, reason, sources, replica, isInterrupted, rank: 'application' };
         });
     });
   }

@@ -2,19 +2,19 @@
  * Reads the present numbers of one run of a program, for the rules and for the store. The counters come from the program's
  * snapshot, which has all of them with the time of their totals. A gauge comes from the newer sample if the sample has it.
  */
-import { bucketLabel, bucketNames, bucketSuffix, type NodeSummary } from '@starling/contract';
+import { bucketLabel, type NodeSummary } from '@starling/contract';
 import {
-  type DistributionMetric,
   flatSeriesOf,
   isDistribution,
   mayLackMetric,
   type MetricDefinition,
   metricId,
   type NodeId,
-  numberOfBound,
+  type SnapshotMetric,
   unitOfName,
 } from '@starling/gossip';
 import type { KnownNetwork, ReceivedSnapshot } from '@starling/telemetry/feature';
+import { singleBucketsOf } from '@starling/telemetry/machine';
 
 export type ProgramSources = Pick<KnownNetwork, 'node' | 'metrics' | 'snapshotOf' | 'publishesSnapshots'>;
 
@@ -78,7 +78,7 @@ export class ProgramReader {
     const previous = this.#snapshot;
     const series = snapshot.metrics().flatMap((family) => {
       const hasPast = previous === undefined || mayLackMetric(previous, family.name);
-      const hasBuckets = family.type === 'histogram' && this.#histograms.has(family.name);
+      const hasBuckets = this.#histograms.has(family.name);
       const plain = [...flatSeriesOf(family)].flatMap(({ name, labels, type, value, detail }): ProgramValue | [] => {
         if (detail === 'bucket') return [];
         const unit = isDistribution(family) ? unitOfName(name) : family.unit;
@@ -110,17 +110,11 @@ export class ProgramReader {
 }
 
 /** Returns a counter for each single bucket that has had an event. */
-function bucketsOf({ name, series }: DistributionMetric, hasPast: boolean): ProgramValue[] {
-  return series.flatMap(({ labels, bounds, values }) =>
-    bucketNames(bounds.map(numberOfBound)).flatMap((bucket, index): ProgramValue | [] => {
-      const value = (values[index] ?? 0) - (values[index - 1] ?? 0);
-      if (!(value > 0)) return [];
+function bucketsOf(histogram: SnapshotMetric, hasPast: boolean): ProgramValue[] {
+  return singleBucketsOf([histogram]).flatMap(({ name, labels, totals }) =>
+    Array.from(totals, ([bucket, value]): ProgramValue => {
       const attributes = { ...labels, [bucketLabel]: bucket };
-      return {
-        metric: { name: name + bucketSuffix, attributes, unit: '1', type: 'counter', exponent: 0 },
-        value,
-        hasPast,
-      };
+      return { metric: { name, attributes, unit: '1', type: 'counter', exponent: 0 }, value, hasPast };
     }),
   );
 }

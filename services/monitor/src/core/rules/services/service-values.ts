@@ -76,7 +76,6 @@ interface Part {
   readonly level: number;
   /** The time of the newest value, or undefined if no series has a value. */
   readonly readAtMs: number | undefined;
-  readonly replicas: string;
   /** `gone`: there is no series. `lost`: no series has a value, and nothing explains that. */
   readonly state: 'known' | 'gone' | 'lost';
 }
@@ -110,16 +109,13 @@ class ServiceValue {
     // A program creates a counter with its first event, so a running program without the series has had no event.
     const isIdle = readings.length === 0 && !this.#isGauge;
     const readAtMs = known.length > 0 ? newestMs : isIdle ? origin.reportedUntilMs : undefined;
-    const replicas = [...new Set(known.map(({ replica }) => replica))].sort().join();
     if (previous === undefined) this.#window.beginNoEarlierThan(readAtMs ?? nowMs);
-    if (replicas !== previous?.replicas) this.#partialUntilMs = nowMs + changeMs;
-    if (readings.some(isUnknown)) this.#partialUntilMs = nowMs + changeMs;
+    if (previous?.readAtMs === undefined || readings.some(lacksEvents)) this.#partialUntilMs = nowMs + changeMs;
     this.#parts.set(origin.id, {
       metrics: readings.length === 0 ? (previous?.metrics ?? []) : readings.map(({ metric }) => metric),
       counters: this.#isGauge ? new Map() : this.#count(rule, known, previous?.counters, nowMs),
       level: known.reduce((sum, { value = 0 }) => sum + value, 0),
       readAtMs,
-      replicas,
       state: stateOf(readings, known.length > 0),
     });
   }
@@ -198,8 +194,8 @@ class ServiceValue {
 }
 
 /** A series that no replica has at present is absent, and not unknown. */
-function isUnknown({ value, reason, replica }: Reading): boolean {
-  return value === undefined && reason !== undefined && replica !== '';
+function lacksEvents({ value, reason, replica, isInterrupted = false }: Reading): boolean {
+  return isInterrupted || (value === undefined && reason !== undefined && replica !== '');
 }
 
 function stateOf(readings: readonly Reading[], hasValue: boolean): Part['state'] {
