@@ -183,14 +183,20 @@ export class Application {
     );
     const answered = namesOf(results.filter(({ samples }) => samples !== null));
     const failing = namesOf(results.filter(({ replica }) => replica.failingSinceMs !== null));
-    const room = Math.min(limits.seriesOfOne, share);
     const periods = new Map(results.flatMap(({ target, period }) => (period ? [[target.name, period]] : [])));
     const round = { samples: counted, answered, failing, periods, atMs: nowMs };
-    const { series, surplus } = combineSamples(this.series, round, room);
+    const { series, surplus } = combineSamples(this.series, round, share);
     this.series = series;
     this.risesUntilMs = nowMs + scrapeIntervalMs;
-    const beyondShare = this.#chooseStored(surplus, share, nowMs);
-    const leftOut = new Set([...surplus, ...beyondShare]);
+    // The rules get all metrics that fit into the share, although the store has less room for one application.
+    const room = Math.min(limits.seriesOfOne, share);
+    const beyondRoom = surplus.union(
+      surplusFamilies(
+        series.filter(({ seenAtMs }) => seenAtMs === nowMs),
+        room,
+      ),
+    );
+    const leftOut = beyondRoom.union(this.#chooseStored(beyondRoom, share, nowMs));
     const unstored = counted.flatMap(({ metric }) => (leftOut.has(familyOf(metric)) ? metric.name : []));
     // A replica that has never answered has no series whose unknown values would mark a chart.
     const lacksReplica = results.some(({ replica }) => !replica.hasAnswered && failedMs(replica, nowMs) >= startupMs);
@@ -198,12 +204,14 @@ export class Application {
       ? series.map(({ metric }) => metric.name)
       : results.flatMap((result) => result.cutMetrics ?? []);
     this.cutMetrics = new Set([...unstored, ...cutByPages]);
-    return describeCut(surplus.size > 0 ? room : share, [...leftOut]);
+    return describeCut(beyondRoom.size > 0 ? room : share, [...leftOut]);
   }
 
   /** Returns the metrics that fit for one replica, but not for all replicas together. */
   #chooseStored(surplus: ReadonlySet<string>, share: number, nowMs: number): ReadonlySet<string> {
-    const whole = this.series.filter(({ metric, isAbsent }) => !isAbsent && !surplus.has(familyOf(metric)));
+    const whole = this.series
+      .filter(({ metric, isAbsent }) => !isAbsent && !surplus.has(familyOf(metric)))
+      .slice(0, limits.seriesOfOne);
     const sampled = whole.flatMap(({ seenAtMs, replicas }) => (seenAtMs === nowMs ? replicas : []));
     const beyondShare = surplusFamilies(sampled, share);
     // The counters at rest come last, and no sum lacks them.

@@ -216,7 +216,7 @@ it('a large page and a metric with many labels take only their share', async () 
     'many: only 500 of its series are kept, which leaves out visits',
   ]);
   expect(values()).toMatchObject({ 'queue_length{service="large"}': 1, 'queue_length{service="many"}': 2 });
-  expect([storedCount(), applications.readings().length]).toEqual([2, 501]);
+  expect([storedCount(), applications.readings().length]).toEqual([2, 902]);
   const waiting = (id: string, service: string): Target => ({ id, name: id, service, isReady: false, page: null });
   const crowd = Array.from({ length: 200 }, (_, i) => waiting(`${i}`, i < 18 ? `app-${i}` : 'crowd'));
   await rounds([...crowd, target('many', 'many')]);
@@ -224,6 +224,7 @@ it('a large page and a metric with many labels take only their share', async () 
     'many: only 250 of its series are kept, which leaves out visits',
     'crowd: a node reads 128 containers or pods',
   ]);
+  expect(applications.readings().filter(({ metric }) => metric.name === 'visits')).toEqual([]);
 });
 
 it('an alert outlasts a deployment, reports a lasting failure, and ends when the application has left', async () => {

@@ -1,5 +1,5 @@
 /** The series of one application on this machine. Each replica keeps its own values, and only a reader combines them. */
-import { groupBy, inTurns } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import { chooseExponent, metricId, type MetricDefinition } from '@starling/gossip';
 import { metricOfReplica, numberReplicas } from '../common/replica-numbers.ts';
 import { RisingTotal } from './rising-total.ts';
@@ -142,7 +142,7 @@ export class CombinedSeries {
 
 /**
  * Adds one round of samples to the series of an application. Returns the series that fit into the room, and the metrics that do
- * not fit whole. These metrics share the rest of the room, and their known series come first, so that an open alert continues.
+ * not fit whole and are left out.
  */
 export function combineSamples(
   known: readonly CombinedSeries[],
@@ -164,11 +164,8 @@ export function combineSamples(
   );
   const all = [...present, ...added];
   const surplus = surplusFamilies(all, room);
-  const { whole = [], cut = [] } = Object.groupBy(all, ({ metric }) =>
-    surplus.has(familyOf(metric)) ? 'cut' : 'whole',
-  );
-  const offered = [...whole, ...inTurns(cut, ({ metric }) => metric.name)];
-  const series = [...offered, ...absent.sort((a, b) => b.seenAtMs - a.seenAtMs)].slice(0, room);
+  const offered = [...all, ...absent.sort((a, b) => b.seenAtMs - a.seenAtMs)];
+  const series = offered.filter(({ metric }) => !surplus.has(familyOf(metric))).slice(0, room);
   for (const one of series) one.add(samplesOf(one), round);
   return { series, surplus };
 }
