@@ -30,6 +30,8 @@ export const ownMachine: Origin = { id: '', presentIds: new Set(['']) };
 const handoverMs = 120_000;
 /** The events that a replica counts just after its start, or just before its end, are missing for at most this time. */
 const changeMs = 30_000;
+/** In a longer window, the missing events of one change hardly lower the sum. */
+const maxGapEffectMs = 120_000;
 /** A reading with a reason keeps its condition, and raises no `no-data`. */
 const undecided = 'the service has too few values at present';
 
@@ -183,7 +185,9 @@ class ServiceValue {
     // The mean of a gauge is the rate of its integral.
     if (this.#isGauge && nowMs > fromMs)
       window.add({ fromMs, toMs: nowMs, counts: new Map([['', (level * (nowMs - fromMs)) / 1_000]]) });
-    const isPartial = rule.sum === true && endMs < this.#partialUntilMs;
+    // A rule with `above` goes on counting, since a replica that keeps crashing must not blind it. Its window then has a gap.
+    const gapMs = rule.above === undefined ? 0 : Math.min(1_000 * this.#windowSeconds, maxGapEffectMs);
+    const isPartial = rule.sum === true && endMs < this.#partialUntilMs + gapMs;
     if (isPartial && rule.below !== undefined) window.skipUntil(endMs);
     else window.countUntil(endMs);
     if (!window.isFull) return undefined;
