@@ -133,7 +133,7 @@ story(
     expect([fleet.takeTexts(), startsOf(fleet.findings())]).toEqual([[], startsOf(before)]);
 
     await fleet.apply({ rules: { slow, idle } });
-    await expectMessages([/rule was changed/]);
+    await expectMessages([/rule was changed/, /rule was changed/]);
     traffic.bad = { status: 200, seconds: 0.2 };
     await expectMessages([/^Resolved: shop no longer has this problem/], '5m');
     traffic.intervalMs = 400;

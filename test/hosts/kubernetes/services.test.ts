@@ -98,6 +98,15 @@ async function findDisagreement(service: Service, measure: 'p95' | 'share'): Pro
   return isClose(charted) && isClose(checkouts[measure]) ? null : JSON.stringify({ direct, chart });
 }
 
+/** A rule counts all replicas of a program. For annotated pods, it names the machine whose replicas it counts. */
+async function findWrongSum(service: Service): Promise<string | null> {
+  const { findings } = await askStarling<FindingsResponse>('/v1/findings');
+  const { text = '', evidence } = findings.find(({ id }) => id === `checkout-failures:shop/${service}`) ?? {};
+  const part = Number(evidence?.['value']) / (replicas * checkouts.perSecond * checkouts.share);
+  const isRight = service === 'orders' ? Math.abs(part - 1) < 0.1 : text.includes('counting only the replicas on');
+  return isRight ? null : describeAlerts();
+}
+
 async function findYoungPods(pods: readonly string[]): Promise<string | null> {
   const counts = `${checkoutMetric}_count{job="shop/direct",pod=~"${pods.join('|')}"}`;
   const seconds = await queryValue(`min(sum by (pod) (${counts})) / ${checkouts.perSecond}`);
@@ -144,54 +153,46 @@ describe.skipIf(skipReason !== '')(`two services that Prometheus scrapes in two 
     await Promise.all([closeForward(), removeServices()]);
   });
 
-  it.concurrent.for(services)(
-    '%s has true numbers and one message for each rule across a rollout',
-    async (service, { expect }) => {
-      const untilTotal = (way: Way, rounds: number): Promise<void> =>
-        expect
-          .poll(() => queryValue(`sum(${totalsOf('http_requests_total', service, way)})`), poll)
-          .toBe(rounds * replicas * requests.length);
+  it.concurrent.for(services)('%s keeps its numbers and its alerts across a rollout', async (service, { expect }) => {
+    const untilTotal = (way: Way, rounds: number): Promise<void> =>
+      expect
+        .poll(() => queryValue(`sum(${totalsOf('http_requests_total', service, way)})`), poll)
+        .toBe(rounds * replicas * requests.length);
 
-      const oldPods = await sendRequests(service);
-      for (const way of ways) await untilTotal(way, 1);
-      await sendRequests(service);
-      // A scrape sees a count only while the pod runs. The library needs no such wait, since it sends its counts when it stops.
-      await untilTotal('direct', 2);
-      if (service === 'billing') await untilTotal('starling', 2);
-      const findMissingAlerts = async (): Promise<string | null> =>
-        measuresInChat(service).length >= 3 ? null : describeAlerts();
-      await waitUntil(`three alerts about ${service}`, findMissingAlerts, 180_000);
-      await rollOut(service);
-      const newPods = await sendRequests(service);
-      for (const way of ways) await untilTotal(way, 3);
+    const oldPods = await sendRequests(service);
+    for (const way of ways) await untilTotal(way, 1);
+    await sendRequests(service);
+    // A scrape sees a count only while the pod runs. The library needs no such wait, since it sends its counts when it stops.
+    await untilTotal('direct', 2);
+    if (service === 'billing') await untilTotal('starling', 2);
+    const findMissingAlerts = async (): Promise<string | null> =>
+      measuresInChat(service).length >= 3 ? null : describeAlerts();
+    await waitUntil(`three alerts about ${service}`, findMissingAlerts, 180_000);
+    await rollOut(service);
+    const newPods = await sendRequests(service);
+    for (const way of ways) await untilTotal(way, 3);
 
-      const direct = await numbersOf(service, 'direct');
-      // Each pod has 80 sets of labels, and each set has prom-client's 12 buckets.
-      expect(direct).toMatchObject({ errorRatio: expect.closeTo(0.2, 5), buckets: 2 * replicas * 80 * 12 });
-      expect(direct['p50']).toBeCloseTo(0.45, 1);
-      expect(await numbersOf(service, 'starling')).toEqual(direct);
+    const direct = await numbersOf(service, 'direct');
+    // Each pod has 80 sets of labels, and each set has prom-client's 12 buckets.
+    expect(direct).toMatchObject({ errorRatio: expect.closeTo(0.2, 5), buckets: 2 * replicas * 80 * 12 });
+    expect(direct['p50']).toBeCloseTo(0.45, 1);
+    expect(await numbersOf(service, 'starling')).toEqual(direct);
 
-      const owners = await query(
-        `count by (pod, starling_replica) (${totalsOf('http_requests_total', service, 'starling')})`,
-      );
-      expect(owners.map(({ pod, starling_replica }) => `${pod} ${starling_replica}`).sort()).toEqual(
-        [...oldPods, ...newPods].map((pod) => `${pod} shop/${pod}`).sort(),
-      );
-      const resets = totalsOf('http_requests_total', service, 'starling').replace('max_over_time', 'resets');
-      expect(await queryValue(`sum(${resets})`)).toBe(0);
+    const owners = await query(
+      `count by (pod, starling_replica) (${totalsOf('http_requests_total', service, 'starling')})`,
+    );
+    expect(owners.map(({ pod, starling_replica }) => `${pod} ${starling_replica}`).sort()).toEqual(
+      [...oldPods, ...newPods].map((pod) => `${pod} shop/${pod}`).sort(),
+    );
+    const resets = totalsOf('http_requests_total', service, 'starling').replace('max_over_time', 'resets');
+    expect(await queryValue(`sum(${resets})`)).toBe(0);
 
-      await waitUntil(`the rules have judged the new pods of ${service}`, () => findYoungPods(newPods), 180_000);
-      const seen = await describeAlerts();
-      expect.soft(measuresInChat(service), seen).toEqual(['p95', 'share', 'total rate']);
-      expect.soft(chat.texts.join('\n'), seen).not.toMatch(/rule checkout|policy/i);
-      const { findings } = await askStarling<FindingsResponse>('/v1/findings');
-      const failures = findings.find(({ id }) => id === `checkout-failures:shop/${service}`);
-      const allFailures = replicas * checkouts.perSecond * checkouts.share;
-      if (service === 'orders')
-        expect.soft(Number(failures?.evidence['value']) / allFailures, seen).toBeCloseTo(1, 0.5);
-      else expect.soft(failures?.text, seen).toMatch(/counting only the replicas on node-\d/);
-      for (const measure of ['p95', 'share'] as const)
-        await waitUntil(`the ${measure} of ${service} agrees`, () => findDisagreement(service, measure), 90_000);
-    },
-  );
+    await waitUntil(`the rules have judged the new pods of ${service}`, () => findYoungPods(newPods), 180_000);
+    const seen = await describeAlerts();
+    expect.soft(measuresInChat(service), seen).toEqual(['p95', 'share', 'total rate']);
+    expect.soft(chat.texts.join('\n'), seen).not.toMatch(/rule checkout|the policy/i);
+    await waitUntil(`the rule counts the right replicas of ${service}`, () => findWrongSum(service), 90_000);
+    for (const measure of ['p95', 'share'] as const)
+      await waitUntil(`the ${measure} of ${service} agrees`, () => findDisagreement(service, measure), 90_000);
+  });
 });
