@@ -7,9 +7,9 @@
  * rules come first. A rule that does not fit is refused whole.
  */
 import type { Reading } from '@starling/telemetry/feature';
-import type { Rule } from './rules.ts';
-import type { SelectedReadings } from './selected-readings.ts';
-import { isServiceRule } from './services/question.ts';
+import type { Rule, Rules } from './rules.ts';
+import { isStateful, type SelectedReadings } from './selected-readings.ts';
+import { isServiceRule, seriesNamesOf } from './services/question.ts';
 
 export const maxPairs = 1_250_000;
 const filteredWeight = 20;
@@ -43,16 +43,30 @@ export class PairBudget {
   }
 }
 
-export function countAlwaysTracked(rule: Rule, { all }: SelectedReadings): number {
-  return all.reduce((count, reading) => count + Number(isAlwaysTracked(rule, reading)), 0);
+/** Returns the number of pairs before any filter. */
+export function countPairs(rules: Rules, readings: readonly Reading[]): number {
+  const byName = Map.groupBy(readings, ({ metric }) => metric.name);
+  const names = Object.values(rules).flatMap(seriesNamesOf);
+  return names.reduce((count, name) => count + (byName.get(name)?.length ?? 0), 0);
+}
+
+export function countAlwaysTracked(rule: Rule, { all, statefulCount }: SelectedReadings): number {
+  return hasWindow(rule) ? all.length : statefulCount;
+}
+
+/** Returns the readings that may need a state. Without a time window, that takes no look at the good values. */
+export function mayNeedTracking(rule: Rule, selected: SelectedReadings): Iterable<Reading> {
+  return hasWindow(rule) ? selected.byId.values() : selected.unlessGood(rule);
 }
 
 /** Returns true if the rule needs earlier values of the series, or must follow the series to another name. */
-export function isAlwaysTracked(rule: Rule, { metric, identity }: Pick<Reading, 'metric' | 'identity'>): boolean {
+export function isAlwaysTracked(rule: Rule, reading: Pick<Reading, 'metric' | 'identity'>): boolean {
+  return isStateful(reading) || hasWindow(rule);
+}
+
+function hasWindow(rule: Rule): boolean {
   const { measure = 'mean', overSeconds = 0 } = rule;
-  return (
-    measure !== 'mean' || overSeconds > 0 || metric.type === 'counter' || identity !== undefined || isServiceRule(rule)
-  );
+  return measure !== 'mean' || overSeconds > 0 || isServiceRule(rule);
 }
 
 export function needsTracking(rule: Rule, reading: Reading): boolean {

@@ -7,7 +7,7 @@ import { writtenLabelsOf } from './masked-labels.ts';
 import { Judgement, type JudgementState } from './judgement.ts';
 import { type Condition, maxConditions } from '@starling/telemetry/records';
 import type { LabelIndex } from './label-index.ts';
-import { countAlwaysTracked, isAlwaysTracked, needsTracking, type PairBudget } from './pair-budget.ts';
+import { countAlwaysTracked, isAlwaysTracked, mayNeedTracking, needsTracking, type PairBudget } from './pair-budget.ts';
 import { isRecorded } from './recorded-readings.ts';
 import { oneForEachId } from './replica-readings.ts';
 import type { Rule } from './rules.ts';
@@ -310,11 +310,13 @@ export class WatchedRule {
   }
 
   /** Returns the readings of the series that have a state or get one. Most pairs have a good value, and end here. */
-  #needingState({ all, byId, hasRepeatedIds }: SelectedReadings, context: UpdateContext): readonly Reading[] {
+  #needingState(selected: SelectedReadings, context: UpdateContext): readonly Reading[] {
+    const { all, byId, hasRepeatedIds } = selected;
     const rule = this.#rule;
     const needing = new Set<string>(this.#series.keys().filter((id) => byId.has(id)));
-    for (const [id, reading] of byId) {
-      if (!needsTracking(rule, reading) || needing.has(id)) continue;
+    for (const reading of mayNeedTracking(rule, selected)) {
+      const id = metricId(reading.metric);
+      if (needing.has(id)) continue;
       if (isAlwaysTracked(rule, reading) || this.#isIgnored(id, reading) || this.#takeRoom(context)) needing.add(id);
     }
     const isNeeded = ({ metric }: Reading): boolean => needing.has(metricId(metric));
