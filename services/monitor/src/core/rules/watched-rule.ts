@@ -1,12 +1,12 @@
 /** Tracks one rule with all its series, including series that have vanished. */
-import { formatTimestamp, groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '@starling/telemetry/machine';
 import type { Reading } from '@starling/telemetry/feature';
 import { writtenLabelsOf } from './masked-labels.ts';
 import { Judgement, type JudgementState } from './judgement.ts';
 import { type Condition, maxConditions } from '@starling/telemetry/records';
-import type { LabelIndex } from './label-index.ts';
+import { withoutValueSince } from './missing-values.ts';
 import { countAlwaysTracked, isAlwaysTracked, mayNeedTracking, needsTracking, type PairBudget } from './pair-budget.ts';
 import { isRecorded } from './recorded-readings.ts';
 import { oneForEachId } from './replica-readings.ts';
@@ -14,7 +14,8 @@ import type { Rule } from './rules.ts';
 import { SelectedReadings } from './selected-readings.ts';
 import { findUnusedParts, tracks } from './selection.ts';
 import { isServiceRule } from './services/question.ts';
-import { countsSameEvents, type Origin, ServiceValues } from './services/service-values.ts';
+import { countsSameEvents, ServiceValues } from './services/service-values.ts';
+import type { UpdateContext } from './update-context.ts';
 
 export interface SavedSeries extends JudgementState {
   readonly metric: MetricDefinition;
@@ -485,17 +486,6 @@ export class WatchedRule {
   }
 }
 
-export interface UpdateContext {
-  readonly now: Now;
-  /** True if this measurement covers all metrics of the machine, so that an absent series is really missing. */
-  readonly isComplete: boolean;
-  readonly origin: Origin;
-  readonly budget: PairBudget;
-  readonly index: LabelIndex;
-  /** The metric sources, such as exporters, that cannot be read at present, named as in `Reading.sources`. */
-  readonly failedSources: ReadonlySet<string>;
-}
-
 function isWorthSaving({ judgement }: WatchedSeries): boolean {
   return judgement.condition !== null || judgement.rule.expectsValues === true;
 }
@@ -504,10 +494,4 @@ function isWorthSaving({ judgement }: WatchedSeries): boolean {
 function isSameKind(known: MetricDefinition, read: MetricDefinition): boolean {
   const lacksLabels = writtenLabelsOf(known.attributes) === undefined && writtenLabelsOf(read.attributes) !== undefined;
   return known.type === read.type && known.unit === read.unit && !lacksLabels;
-}
-
-function withoutValueSince(condition: Condition, sinceMs: number): Condition {
-  const remark = `no value since ${formatTimestamp(sinceMs / 1_000)}`;
-  const { text, facts } = condition;
-  return { ...condition, text: `${text} (${remark})`, ...(facts && { facts: { ...facts, remark } }) };
 }

@@ -2,16 +2,14 @@
  * Makes one finding of the conditions that a rule has about one service, whichever nodes publish them. The key of the finding
  * names no node and no replica, so neither a rollout nor the death of a node ends the finding.
  */
-import { isExpected, isProgram, type NodeStatus, printable, replicaOfProgram } from '@starling/contract';
+import { isProgram, type NodeStatus, replicaOfProgram } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { factsOf, type Finding } from '@starling/monitor/api';
+import { factsOf } from '@starling/monitor/api';
 import { isPresent } from '@starling/telemetry/records';
 import type { FinderView, FindingDraft } from '../../findings/finder.ts';
-import type { Verdict } from '../../incidents/problem.ts';
 import { conditionsOfMachines, findingsOfConditions } from '../findings.ts';
-import { serviceAdoptionsOf, serviceKeyOf } from '../programs/adoptions.ts';
+import { serviceAdoptionsOf } from '../programs/adoptions.ts';
 import { conditionsOf } from '../programs/findings.ts';
-import { withdrawalOf, withdrawalsKind } from '../withdrawals.ts';
 
 /** One node's condition, with the members whose numbers that node has counted. */
 interface Report {
@@ -59,20 +57,4 @@ function merge(reports: readonly Report[]): FindingDraft {
     subject: { type: 'network', nodes: reports.flatMap(({ members }) => members), name },
     since: drafts.flatMap(({ since }) => since ?? []).sort()[0],
   };
-}
-
-/** Says how the finding about a service has ended, unless the service has recovered. */
-export function endOfServiceAlert(vanished: Finding, view: FinderView): Verdict | undefined {
-  const { ofService } = factsOf(vanished);
-  if (ofService === undefined) return undefined;
-  const machines = view.nodes.filter((node) => !isProgram(node) && vanished.subject.nodes.includes(node.id));
-  const mayStillFire = (node: NodeStatus): boolean =>
-    isExpected(node) &&
-    (node.conditions ?? []).some(({ id }) => [vanished.id, 'more-conditions'].includes(printable(id)));
-  if (machines.some(mayStillFire)) return { state: 'unknown' };
-  const withdrawal = withdrawalOf(vanished.id, [
-    ...(serviceAdoptionsOf(view).get(serviceKeyOf(ofService))?.entry.withdrawals ?? []),
-    ...machines.flatMap(({ id }) => view.record(withdrawalsKind, id) ?? []),
-  ]);
-  return withdrawal && { state: 'ended', outcome: 'withdrawn', withdrawal };
 }
