@@ -629,7 +629,7 @@ spec:
             severity: '{{ $labels.severity }}'
           annotations:
             summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-            description: "Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit."
+            description: "Find what uses the resource, or raise the limit with `sysctl`. docs/monitor/machines.md names the setting of each limit."
         - alert: StarlingKernelRefusals
           expr: "max by (namespace, node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (\n  starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",quiet=\"false\",cause=\"kernel-refusals\"}\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"key-shared\"} and on () ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingIdentityMisused\"})\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"certificate-expiring\"} and on (namespace, id) (\n    starling:target_node:timestamp{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\"}\n    and on (namespace, pod) ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingCertificateExpires\",alertstate=\"firing\"})))"
           for: 1m
@@ -637,7 +637,7 @@ spec:
             severity: '{{ $labels.severity }}'
           annotations:
             summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-            description: "Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit."
+            description: "Look for a flood, or raise the limit with `sysctl`. docs/monitor/machines.md names the setting of each limit."
         - alert: StarlingKeyShared
           expr: "max by (namespace, node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (\n  starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",quiet=\"false\",cause=\"key-shared\"}\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"key-shared\"} and on () ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingIdentityMisused\"})\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"certificate-expiring\"} and on (namespace, id) (\n    starling:target_node:timestamp{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\"}\n    and on (namespace, pod) ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingCertificateExpires\",alertstate=\"firing\"})))"
           for: 1m

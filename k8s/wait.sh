@@ -49,7 +49,7 @@ wait_for_daemon_set() { # namespace name
     dead=$(dead_machines)
     unfinished=$(describe_unfinished "$1" "$2" "$dead") || unfinished="the pods could not be read"
     [ -n "$unfinished" ] || break
-    [ "$SECONDS" -lt "$deadline" ] || fail "After $timeout, $unfinished. See docs/operate/kubernetes-troubleshooting.md.${dead:+
+    [ "$SECONDS" -lt "$deadline" ] || fail "After $timeout, $unfinished. See docs/operate/troubleshooting.md.${dead:+
 These machines are down, and count towards node.updateStrategy.rollingUpdate.maxUnavailable: $dead}"
     sleep 2
   done

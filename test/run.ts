@@ -102,7 +102,7 @@ async function runCheck(title: string, command: readonly string[], options: Grou
 async function runOnCluster(stage: Stage, clusterOptions: readonly string[], options: GroupOptions): Promise<void> {
   const { name, needsOwnCluster, needsLastRelease } = stage;
   if (!canHaveCluster)
-    return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (docs/develop/cluster-tests.md)');
+    return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (test/hosts/kubernetes/README.md)');
   if (needsOwnCluster && isClusterGiven) return tally.skip(name, 'only STARLING_TEST_CLUSTER can make its cluster');
   try {
     await runSteps(stage, openCluster(clusterOptions, needsLastRelease ? commits[lastRelease] : undefined), options);

@@ -1,7 +1,7 @@
 /**
  * The stages of the tests. `npm test` runs the first stage, `.ci/run` the stages of the gate, and `.ci/run --all` every stage.
  * The stages and their steps run one after the other, except that the fleet gets the CPU time that the later stages of the
- * gate leave idle. vitest.config.ts has the files of each project, and docs/develop/testing.md says what each stage runs.
+ * gate leave idle. vitest.config.ts has the files of each project, and test/README.md says what each stage runs.
  */
 import type { ProjectName } from '../vitest.config.ts';
 

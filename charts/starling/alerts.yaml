@@ -1,4 +1,4 @@
-# The alerts of templates/monitoring/rules.yaml, which replaces PODS with the labels of this release. docs/alerts.md says what to do.
+# The alerts of templates/monitoring/rules.yaml, which replaces PODS with the labels of this release. docs/reference/alerts.md says what to do.
 # For an alert name for each cause, the template repeats the first alert for each entry of causes.yaml.
 # `npm run docs` makes docs/monitoring/alerts.yaml of them, for Prometheus without Kubernetes.
 records:

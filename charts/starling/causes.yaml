@@ -385,10 +385,10 @@ disk-growing:
   advice: If no backup, copy or image pull explains the growth, find what writes to the disk.
 kernel-refusals:
   alert: StarlingKernelRefusals
-  advice: Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
+  advice: Look for a flood, or raise the limit with `sysctl`. docs/monitor/machines.md names the setting of each limit.
 kernel-limit:
   alert: StarlingKernelLimit
-  advice: Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
+  advice: Find what uses the resource, or raise the limit with `sysctl`. docs/monitor/machines.md names the setting of each limit.
 process-limit:
   alert: StarlingProcessLimit
   advice: Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.

@@ -1,4 +1,4 @@
-# GKE Autopilot (docs/operate/platforms.md).
+# GKE Autopilot (docs/operate/kubernetes.md).
 node:
   # Autopilot admits no host mounts outside /var/log.
   access: pod

@@ -1,4 +1,4 @@
-# OpenShift. The accounts `starling` and `starling-ui` also need the SCC `privileged` (docs/operate/platforms.md).
+# OpenShift. The accounts `starling` and `starling-ui` also need the SCC `privileged` (docs/operate/kubernetes.md).
 podSecurityContext:
   # SELinux keeps every other type of container from the files of its machine.
   seLinuxOptions: { type: spc_t }

@@ -12,7 +12,7 @@
 #     notify:
 #       addresses: ["ntfy:https://ntfy.example.com/alerts"]
 #       secret: { name: "" }                  # or your Secret with the addresses
-#   policy: {}                                # rules, checks and routes (docs/alert/policy.md)
+#   policy: {}                                # rules, checks and routes (docs/monitor/rules.md)
 #   monitoring:
 #     enabled: true                           # scrapes, alerts and dashboards for the Prometheus Operator
 #     labels: { release: kube-prometheus-stack }
@@ -43,10 +43,10 @@ clusterName: ""
 # -- DNS domain of the Kubernetes cluster
 clusterDomain: cluster.local
 
-# -- The policy of all nodes, as in docs/alert/policy.md: an object, or the text of a policy file. A change restarts no pod
+# -- The policy of all nodes, as in docs/monitor/rules.md: an object, or the text of a policy file. A change restarts no pod
 policy: {}
 
-# -- Service accounts whose pods may join the network as programs, each as `NAMESPACE/NAME` (docs/network/kubernetes.md). A program reads all records
+# -- Service accounts whose pods may join the network as programs, each as `NAMESPACE/NAME` (docs/library/guide.md). A program reads all records
 programs: []
 
 image:
@@ -90,9 +90,9 @@ containerSecurityContext:
 node:
   # -- `DaemonSet`: one node on each machine, which has its name. `StatefulSet`: a fixed number of nodes
   kind: DaemonSet
-  # -- The nodes only measure their machines, gossip, and serve the API and Prometheus. They probe nothing, evaluate no rule and send no message (docs/network/telemetry-only.md)
+  # -- The nodes only measure their machines, gossip, and serve the API and Prometheus. They probe nothing, evaluate no rule and send no message (docs/operate/privacy.md)
   telemetryOnly: false
-  # -- DaemonSet only. What a node can reach (docs/reference/kubernetes-access.md). `pod`: only its own pod, which fits the Pod Security level `restricted`. `machine`: also `/proc` and `/sys` of the machine, for its metrics and the map. `full`: also `/`, for PersistentVolumes and further disks. Empty: `machine`
+  # -- DaemonSet only. What a node can reach (docs/operate/privacy.md). `pod`: only its own pod, which fits the Pod Security level `restricted`. `machine`: also `/proc` and `/sys` of the machine, for its metrics and the map. `full`: also `/`, for PersistentVolumes and further disks. Empty: `machine`
   access: ""
   # -- `false` is the same as `access: pod`. Values "with `hostAccess`" apply to the levels `machine` and `full`
   hostAccess: true
@@ -100,7 +100,7 @@ node:
   checkPodSecurity: true
   # -- Label each node with `zone` and `pool` of its machine. Gives nodes that use the Kubernetes API a ClusterRole that can get nodes. `false` also turns off `watchMachines`, `createPriorityClass` and the names of volumes, which need cluster-wide objects
   machineLabels: true
-  # -- DaemonSet only. Three nodes watch the Nodes and the pods of the release: a removed machine is retired, and one without a running node is a finding (docs/detect/kubernetes.md)
+  # -- DaemonSet only. Three nodes watch the Nodes and the pods of the release: a removed machine is retired, and one without a running node is a finding (docs/monitor/kubernetes.md)
   watchMachines: true
   # -- How long a machine may be shut down or without a running node before that is a finding. Empty: 5m
   graceTime: ""
@@ -124,7 +124,7 @@ node:
   dnsService: ""
   # -- Slow or lossy DNS and API server, dead upstream DNS, a hanging kube-proxy, and a control plane that cannot write or schedule. `show` or `notify`. Empty: `notify`
   partialFaults: ""
-  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/detect/kubernetes.md). `false` turns off all requests that nobody configured
+  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/monitor/kubernetes.md). `false` turns off all requests that nobody configured
   probes: true
   # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. null: the user of the pod
   runAsUser: 64740
@@ -137,7 +137,7 @@ node:
     resources:
       requests: { cpu: 5m, memory: 16Mi }
       limits: { memory: 96Mi }
-  # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/operate/kubernetes-replicas.md)
+  # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/operate/kubernetes.md)
   replicas: 3
   # -- Address on which nodes and web UI listen. Set `[::]` if the first address of a pod is IPv6, because probes use it; gossip then uses IPv6 only
   listenAddress: 0.0.0.0
@@ -151,7 +151,7 @@ node:
   extraSeeds: []
   # -- Public keys of the operators who can revoke nodes and sign a policy, 64 hexadecimal digits each
   operatorKeys: []
-  # -- Changes to the rules by which a node checks its machine, as in docs/alert/rules.md
+  # -- Changes to the rules by which a node checks its machine, as in docs/monitor/rules.md
   rules: {}
   checks:
     # -- Let the nodes probe the checks of the policy
@@ -162,12 +162,12 @@ node:
       # -- The key in that ConfigMap
       key: ca.crt
     secrets:
-      # -- Your Secret with the secret request headers of checks, as in docs/detect/services.md
+      # -- Your Secret with the secret request headers of checks, as in docs/monitor/checks.md
       name: ""
       # -- The key in that Secret
       key: secrets.yaml
   notify:
-    # -- Addresses to which the nodes send notifications: `https://...`, or with a prefix such as `teams:` or `alertmanager:`, as in docs/alert/notifications.md. The chart keeps them in a Secret
+    # -- Addresses to which the nodes send notifications: `https://...`, or with a prefix such as `teams:` or `alertmanager:`, as in docs/monitor/notifications.md. The chart keeps them in a Secret
     addresses: []
     secret:
       # -- Your Secret with the addresses, separated by commas. After a change, restart the pods

@@ -39,7 +39,7 @@ it.each([
 
 it.each([
   ['charts/starling/values.schema.json', (type: string) => new RegExp(`[(|]${type}[|)].*https`)],
-  ['docs/alert/receivers.md', (type: string) => new RegExp(`\`${type}:`)],
+  ['docs/monitor/notifications.md', (type: string) => new RegExp(`\`${type}:`)],
   ['services/monitor/src/alerting/notifications/node.ts', (type: string) => new RegExp(`\`${type}:\`|a ${type}, or`)],
 ])('%s has the prefix of each receiver', (file, patternOf) => {
   // The scheme of a mail address takes the place of a prefix.

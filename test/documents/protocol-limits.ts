@@ -1,4 +1,4 @@
-/** Generates docs/reference/protocol-limits.md from the limits of the core and their comments. */
+/** Generates spec/limits.md from the limits of the core and their comments. */
 import { readFileSync } from 'node:fs';
 import { limits, reportedLimits } from '../../services/gossip/src/limits.ts';
 import { code, page, table } from './markdown.ts';

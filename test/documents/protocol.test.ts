@@ -7,7 +7,7 @@ import { protocolViolations } from '../../services/gossip/src/format/rejection-r
 import { expect, it } from 'vitest';
 import { root, textOf } from './pages.ts';
 
-const text = textOf('docs/PROTOCOL.md').replaceAll(/\| +/g, '| ');
+const text = textOf('spec/PROTOCOL.md').replaceAll(/\| +/g, '| ');
 const paragraphs = text.split('\n\n');
 const protocolClauses = paragraphs.flatMap((paragraph) => /^\d+\.\d+(?= )/.exec(paragraph) ?? []);
 const recordClauses = textOf('spec/records.md').match(/(?<=^## )\d+\.\d+/gm) ?? [];

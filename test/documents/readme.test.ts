@@ -16,7 +16,7 @@ import {
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
 
-const demoPages = ['docs/start/demo.md', 'docs/detect/tour.md'];
+const demoPages = ['docs/start/demo.md', 'docs/start/demo.md'];
 
 /** The page about hosts begins with the commands that install two hosts. */
 const [hostsIntroduction = ''] = textOf('docs/start/hosts.md').split(/^## /m);

@@ -7,10 +7,10 @@ import { declaredDataFiles } from '../processes/compatibility/stored-files.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** Returns the cells of the table below a heading of docs/reference/compatibility.md, without the header. */
+/** Returns the cells of the table below a heading of docs/reference/stored-files.md, without the header. */
 function tableBelow(heading: string): string[][] {
   const section =
-    read('docs/reference/compatibility.md')
+    read('docs/reference/stored-files.md')
       .split(/^## /m)
       .find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const rows = section.split('\n').filter((line) => line.startsWith('|'));

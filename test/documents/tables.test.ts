@@ -43,7 +43,7 @@ it.each(Object.entries(dashboards))('each panel of the dashboard %s has an id of
   expect(new Set(panels.flatMap(({ id }) => id ?? [])).size).toBe(panels.length);
 });
 
-describe('docs/alerts.md', () => {
+describe('docs/reference/alerts.md', () => {
   const runbook = readFileSync(join(folder, 'alerts.md'), 'utf8');
 
   it('has a section for every alert, in order', () => {

@@ -1,4 +1,4 @@
-/** A host watches a cluster from outside (docs/operate/outside.md). test/hosts/kubernetes/outside.test.ts has the real cluster. */
+/** A host watches a cluster from outside (docs/operate/several-locations.md). test/hosts/kubernetes/outside.test.ts has the real cluster. */
 import { signEntry } from '@starling/gossip/format';
 import type {
   ProbeRequest,

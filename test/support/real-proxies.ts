@@ -1,4 +1,4 @@
-/** nginx and Caddy in front of a gateway, as docs/operate/web-ui-access.md configures them, with TLS and a password. */
+/** nginx and Caddy in front of a gateway, as docs/operate/access.md configures them, with TLS and a password. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -18,7 +18,7 @@ export interface RealProxy {
   stop(): Promise<void>;
 }
 
-const manual = readFileSync(join(import.meta.dirname, '../../docs/operate/web-ui-access.md'), 'utf8');
+const manual = readFileSync(join(import.meta.dirname, '../../docs/operate/access.md'), 'utf8');
 
 /** `edit` changes the configuration from the manual. */
 export async function startRealProxy(

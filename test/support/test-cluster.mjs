@@ -1,6 +1,6 @@
 /**
  * The disposable Kubernetes cluster of a stage. STARLING_TEST_KUBECONFIG names any running cluster with cert-manager.
- * Otherwise STARLING_TEST_CLUSTER names a tool that makes a cluster, with the verbs of docs/develop/cluster-tests.md.
+ * Otherwise STARLING_TEST_CLUSTER names a tool that makes a cluster, with the verbs of test/hosts/kubernetes/README.md.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -119,7 +119,7 @@
 {{- fail (printf "ui.token.secret.name: with %s, others can reach the web UI, so it needs a token. Create one:\n\n  kubectl --namespace %s create secret generic ui-token --from-literal=token=$(openssl rand -hex 32)\n\nThen set ui.token.secret.name=ui-token. If your own login guards the web UI, set ui.token.scope=none instead." (join ", " $openings) (include "starling.namespace" .)) -}}
 {{- end -}}
 {{- if and .Values.ui.enabled .Values.networkPolicy.enabled $outside (not .Values.networkPolicy.uiFrom) -}}
-{{- fail (printf "networkPolicy.uiFrom: the network policy blocks access through %s; set the allowed sources, such as the namespace of the ingress controller, or [{ipBlock: {cidr: 0.0.0.0/0}}]; for Cilium, see docs/operate/kubernetes-web-ui.md" (join ", " $outside)) -}}
+{{- fail (printf "networkPolicy.uiFrom: the network policy blocks access through %s; set the allowed sources, such as the namespace of the ingress controller, or [{ipBlock: {cidr: 0.0.0.0/0}}]; for Cilium, see docs/operate/access.md" (join ", " $outside)) -}}
 {{- end -}}
 {{- if and .Values.ui.httpRoute.enabled (not (concat .Values.ui.httpRoute.hostnames .Values.ui.allowedHosts)) -}}
 {{- fail "ui.httpRoute.hostnames: set the host names, or add those of the gateway's listener to ui.allowedHosts; the visualizer refuses all others" -}}

@@ -76,7 +76,7 @@ export const apiRoutes = {
     method: 'POST',
     path: paths.revocations,
     summary: 'Spread revocations that an operator key has signed',
-    query: { entry: { type: 'string', description: 'One signed entry, base64url (docs/PROTOCOL.md 5.14)' } },
+    query: { entry: { type: 'string', description: 'One signed entry, base64url (spec/PROTOCOL.md 5.14)' } },
     required: ['entry'],
     isSigned: true,
     savedFiles: ['revocations.json'],

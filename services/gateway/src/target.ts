@@ -248,7 +248,7 @@ export class Target {
   }
 }
 
-/** Checks the URI of the certificate (docs/PROTOCOL.md 3.1) instead of a host name, which the certificate of a node does not contain. */
+/** Checks the URI of the certificate (spec/PROTOCOL.md 3.1) instead of a host name, which the certificate of a node does not contain. */
 function nodeIdentityError({ subjectaltname }: PeerCertificate, cluster: string): Error | undefined {
   const id = parseSpiffeId(soleUri(subjectaltname) ?? '');
   return id?.cluster === cluster && id.form !== 'gateway' && id.form !== 'program'

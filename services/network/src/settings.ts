@@ -64,7 +64,7 @@ export const networkSettingDefinitions = {
     'DATA_DIR',
     './starling-data',
     readPath,
-    'Directory with the identity of this node and all that it remembers, such as its history (docs/reference/compatibility.md). Must survive restarts.',
+    'Directory with the identity of this node and all that it remembers, such as its history (docs/reference/stored-files.md). Must survive restarts.',
   ),
   certificateDir: setting(
     'CERTIFICATE_DIR',
@@ -93,7 +93,7 @@ export const networkSettingDefinitions = {
     'SAMPLE_INTERVAL',
     null,
     readSampleInterval,
-    'How often this node samples and publishes its metrics. By default every second, and every 15 s in idle mode, which an incident does not end (docs/start/concepts.md). The interval grows if the network would exceed 100 samples per second.',
+    'How often this node samples and publishes its metrics. By default every second, and every 15 s in idle mode, which an incident does not end (docs/how-it-works.md). The interval grows if the network would exceed 100 samples per second.',
   ),
   labels: setting(
     'LABELS',

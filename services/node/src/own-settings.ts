@@ -71,7 +71,7 @@ export const ownSettings = {
     'TELEMETRY_ONLY',
     'false',
     readBoolean,
-    'Runs this node without the monitor: it measures, gossips and serves its values, but probes nothing, evaluates no rule and sends no message (docs/network/telemetry-only.md).',
+    'Runs this node without the monitor: it measures, gossips and serves its values, but probes nothing, evaluates no rule and sends no message (docs/operate/privacy.md).',
   ),
   permittedNamespaces: setting(
     'PERMITTED_NAMESPACES',
@@ -135,7 +135,7 @@ export const ownSettings = {
       /^(?:unix:\/\/\/.+|(?:tcp|http):\/\/[\w.:[\]-]+:\d{1,5}\/?)$/,
       'an address such as unix:///run/starling-docker/docker.sock or tcp://127.0.0.1:2375',
     ),
-    'Address of the API of Docker or Podman, which tells the names, health and exit codes of containers. The node only reads. The socket itself is as powerful as root, so use a read-only proxy (docs/detect/containers.md).',
+    'Address of the API of Docker or Podman, which tells the names, health and exit codes of containers. The node only reads. The socket itself is as powerful as root, so use a read-only proxy (docs/monitor/machines.md).',
   ),
   ownAddress: setting(
     'OWN_ADDRESS',

@@ -1,4 +1,4 @@
-/** The checks of a credential (docs/PROTOCOL.md 3.3) as a list that a person can read. */
+/** The checks of a credential (spec/PROTOCOL.md 3.3) as a list that a person can read. */
 import type { CertificateInfo } from '@starling/contract';
 import {
   checkCredential,

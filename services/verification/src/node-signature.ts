@@ -1,4 +1,4 @@
-/** Ed25519 signatures by the rules of docs/PROTOCOL.md 4.4: strict encodings and the cofactorless equation. */
+/** Ed25519 signatures by the rules of spec/PROTOCOL.md 4.4: strict encodings and the cofactorless equation. */
 import { Point } from '@noble/ed25519';
 import { isSignatureWellFormed } from '@starling/gossip/format';
 

@@ -175,9 +175,9 @@ function fired(series: Series, part: string, ruleFile = rules, evaluationInterva
   return found;
 }
 
-/** The first PromQL query in docs/network/prometheus.md that contains this text. */
+/** The first PromQL query in docs/telemetry/prometheus.md that contains this text. */
 function documentedQuery(text: string): string {
-  const lines = readFileSync(join(root, 'docs', 'network', 'prometheus.md'), 'utf8').split('\n');
+  const lines = readFileSync(join(root, 'docs', 'telemetry', 'prometheus.md'), 'utf8').split('\n');
   return lines.find((line) => line.startsWith('    ') && line.includes(text))?.trim() ?? '';
 }
 
@@ -195,7 +195,7 @@ function membership(name: string, alive: string, peers: string): Series {
 }
 
 it.skipIf(skipReason !== '')(`the documented query counts each machine once${skipReason}`, () => {
-  // Both jobs of docs/network/prometheus.md scrape node a.
+  // Both jobs of docs/telemetry/prometheus.md scrape node a.
   const series = ['network', 'machine'].flatMap((job) => [
     { series: `system_memory_usage_bytes{job="${job}",id="a"}`, values: '3' },
     { series: `starling_node_info{job="${job}",id="a",zone="west"}`, values: '1' },

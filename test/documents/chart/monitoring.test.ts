@@ -103,7 +103,7 @@ describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, ()
       Object.fromEntries(alerts.map(({ alert, annotations }) => [alert, annotations?.['runbook_url']])),
     ).toMatchObject({
       StarlingRaidDegraded: 'https://manual.example/docs/reference/findings.md#{{ $labels.cause }}',
-      StarlingPodSilent: 'https://manual.example/docs/alerts.md#starlingpodsilent',
+      StarlingPodSilent: 'https://manual.example/docs/reference/alerts.md#starlingpodsilent',
     });
   });
 });

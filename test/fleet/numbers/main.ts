@@ -1,4 +1,4 @@
-/** The command line of the oracle for numbers (docs/develop/testing.md). */
+/** The command line of the oracle for numbers (test/README.md). */
 import { parseArgs } from 'node:util';
 import { judge } from './judge.ts';
 import { judgeServices } from './judge-services.ts';

@@ -1,5 +1,5 @@
 /**
- * A virtual fleet: real nodes on made-up machines, in one process and in virtual time (docs/develop/testing.md).
+ * A virtual fleet: real nodes on made-up machines, in one process and in virtual time (test/README.md).
  *
  *     const fleet = await Fleet.start(shop());
  *     fleet.machine('db-1').cutPower();

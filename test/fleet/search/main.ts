@@ -1,4 +1,4 @@
-/** The command line of the search for wrong answers (docs/develop/search.md). */
+/** The command line of the search for wrong answers (test/fleet/search/README.md). */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Judges what a chat receives about Compose projects on a real engine (docs/develop/testing.md). */
+/** Judges what a chat receives about Compose projects on a real engine (test/README.md). */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ChangesResponse } from '@starling/monitor/api';
 import { expect, it } from 'vitest';

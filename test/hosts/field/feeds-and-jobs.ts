@@ -1,5 +1,5 @@
 /**
- * Two stacks with blindly chosen faults (docs/develop/field-trial.md). A row without a cause is ordinary work.
+ * Two stacks with blindly chosen faults (test/hosts/field/README.md). A row without a cause is ordinary work.
  * Each fault names its source. A model read a "report" as an excerpt. A "summary" is a third party's account, whose
  * original was not read.
  */

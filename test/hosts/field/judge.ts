@@ -1,4 +1,4 @@
-/** Judges one case of the field trial by what a chat has received. docs/develop/field-trial.md explains the score. */
+/** Judges one case of the field trial by what a chat has received. test/hosts/field/README.md explains the score. */
 
 export interface Message {
   readonly atMs: number;

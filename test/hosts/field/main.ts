@@ -1,4 +1,4 @@
-/** The command line of the field trial (docs/develop/field-trial.md). */
+/** The command line of the field trial (test/hosts/field/README.md). */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

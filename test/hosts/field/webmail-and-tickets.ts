@@ -1,5 +1,5 @@
 /**
- * Two stacks with blindly chosen faults (docs/develop/field-trial.md). A row without a cause is ordinary work.
+ * Two stacks with blindly chosen faults (test/hosts/field/README.md). A row without a cause is ordinary work.
  * Each fault names its source, which a model read as an excerpt or a summary.
  */
 import { defineStack, hostPackages, pageAndForm } from './define-stack.ts';

@@ -1,5 +1,5 @@
 /**
- * The service of docs/network/kubernetes.md answers every request of a visitor while Starling rotates its root, is
+ * The service of docs/library/guide.md answers every request of a visitor while Starling rotates its root, is
  * uninstalled, and returns. Each test continues where the previous test has ended.
  */
 import { X509Certificate } from 'node:crypto';

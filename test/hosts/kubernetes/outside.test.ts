@@ -1,5 +1,5 @@
 /**
- * Follows docs/operate/outside.md, takes the power of all machines away, and gives it back. Each test continues where the
+ * Follows docs/operate/several-locations.md, takes the power of all machines away, and gives it back. Each test continues where the
  * previous test has ended. test/fleet/outside.test.ts has the story in virtual time.
  */
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** The API server admits the objects and pods of the chart with the values that docs/operate/platforms.md gives each platform. */
+/** The API server admits the objects and pods of the chart with the values that docs/operate/kubernetes.md gives each platform. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';

@@ -1,5 +1,5 @@
 /**
- * Follows docs/network/kubernetes.md: three replicas of a program join from another namespace, behind the chart's network
+ * Follows docs/library/guide.md: three replicas of a program join from another namespace, behind the chart's network
  * policy. Each test continues where the previous test has ended.
  */
 import { randomUUID } from 'node:crypto';

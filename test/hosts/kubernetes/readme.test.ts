@@ -173,7 +173,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
 
 describe.runIf(isDisposable)(`the installation through helm template${skipReason}`, () => {
   const namespace = 'starling-rendered';
-  const page = readFileSync(join(root, 'docs', 'operate', 'kubernetes-tools.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs', 'operate', 'kubernetes.md'), 'utf8');
   const line = (/^ +(helm template .*)$/m.exec(page)?.[1] ?? 'false')
     .replace('--namespace starling', `--namespace ${namespace}`)
     .replace(/image\.registry=\S+/, `${registryValues},monitoring.enabled=${monitoringSkipReason === ''}`);

@@ -21,7 +21,10 @@ export interface Alertmanager {
 
 /** Returns the example of the manual, so that the real program must accept the example. */
 function configurationOfManual(): string {
-  const manual = readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', 'alert', 'receivers.md'), 'utf8');
+  const manual = readFileSync(
+    join(import.meta.dirname, '..', '..', '..', 'docs', 'monitor', 'notifications.md'),
+    'utf8',
+  );
   return /^ {4}route:\n(?: {4}.*\n)+/m.exec(manual)?.[0] ?? '';
 }
 

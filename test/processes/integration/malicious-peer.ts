@@ -1,5 +1,5 @@
 /**
- * An admitted peer that sends arbitrary protocol messages over QUIC. It is written against docs/PROTOCOL.md and uses only
+ * An admitted peer that sends arbitrary protocol messages over QUIC. It is written against spec/PROTOCOL.md and uses only
  * the transport and the codec of the product, not the engine.
  */
 import { createPublicKey, generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';

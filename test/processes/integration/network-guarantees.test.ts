@@ -20,7 +20,7 @@ import { ProcessNetwork } from './node-process.ts';
 
 const size = isThorough ? 12 : 8;
 const ratio = 0.3;
-/** Target number of connections (docs/PROTOCOL.md 6.1) and the tolerated surplus (6.8). */
+/** Target number of connections (spec/PROTOCOL.md 6.1) and the tolerated surplus (6.8). */
 const target = Math.ceil(ratio * size);
 const surplus = 3;
 /** The largest share of all records that one node may send. In a small network, one node may be the peer of most others. */

@@ -27,7 +27,7 @@ function startUntilTestEnds(program: string, args: readonly string[]): void {
 
 /** Returns a configuration of nginx around the `location` of the manual. */
 function nginxConfiguration(folder: string, proxyPort: number, gatewayPort: number): string {
-  const manual = readFileSync(join(root, 'docs', 'operate', 'web-ui-access.md'), 'utf8');
+  const manual = readFileSync(join(root, 'docs', 'operate', 'access.md'), 'utf8');
   const location = /location \/starling\/ \{[^}]*\}/.exec(manual)?.[0].replace(':8080', `:${gatewayPort}`);
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${folder};`);
   return `daemon off; master_process off; pid ${folder}/pid; events {}

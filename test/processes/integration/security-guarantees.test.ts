@@ -275,7 +275,7 @@ describe('Guarantee 3: Authenticity. A malicious node', () => {
 
   it('cannot alter a record in transit', async () => {
     for (const place of [0.2, 0.4, 0.6, 0.9]) {
-      // A refused peer is banned for a while (docs/PROTOCOL.md 7.2).
+      // A refused peer is banned for a while (spec/PROTOCOL.md 7.2).
       const peer = await openMaliciousPeer();
       const opened = await peer.join(alpha.address);
       const bytes = Uint8Array.from(await recordOfBeta(peer));

@@ -1,5 +1,5 @@
 /**
- * Plays docs/start/demo.md and docs/detect/tour.md in a fresh clone, as a new user does. test/support/unusual-clone.sh
+ * Plays docs/start/demo.md and docs/start/demo.md in a fresh clone, as a new user does. test/support/unusual-clone.sh
  * says what is unusual about that clone and its user. Only the port and the address of ntfy are replaced.
  */
 import { execFile, spawn } from 'node:child_process';

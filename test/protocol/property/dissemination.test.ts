@@ -1,4 +1,4 @@
-/** The broadcast trees (docs/PROTOCOL.md 7.5): every record reaches every node, and the application once, over any connected network. */
+/** The broadcast trees (spec/PROTOCOL.md 7.5): every record reaches every node, and the application once, over any connected network. */
 import * as fc from 'fast-check';
 import type { EngineEvent } from '@starling/gossip';
 import { decodeMessage } from '@starling/gossip/format';

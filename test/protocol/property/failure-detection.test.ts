@@ -1,4 +1,4 @@
-/** The failure detector with recorded and random arrivals (docs/PROTOCOL.md 8.2 to 8.5). */
+/** The failure detector with recorded and random arrivals (spec/PROTOCOL.md 8.2 to 8.5). */
 import * as fc from 'fast-check';
 import { limits } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';

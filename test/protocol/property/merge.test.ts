@@ -1,4 +1,4 @@
-/** The merge of bundles (docs/PROTOCOL.md 4.2) does not depend on their order, grouping or repetition. */
+/** The merge of bundles (spec/PROTOCOL.md 4.2) does not depend on their order, grouping or repetition. */
 import * as fc from 'fast-check';
 import { kinds, toHex } from '@starling/gossip';
 import { expect, it } from 'vitest';

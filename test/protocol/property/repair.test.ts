@@ -1,4 +1,4 @@
-/** Anti-entropy (docs/PROTOCOL.md section 9): answers to digests match a naive model, and exchanges end in equal stores. */
+/** Anti-entropy (spec/PROTOCOL.md section 9): answers to digests match a naive model, and exchanges end in equal stores. */
 import * as fc from 'fast-check';
 import { compareBytes, decodeBundle, encodeSlowSample, kinds, limits, toHex } from '@starling/gossip';
 import { decodeMessage } from '@starling/gossip/format';
@@ -61,7 +61,7 @@ function bundlesOf(
   }));
 }
 
-/** docs/PROTOCOL.md 9.2, computed with big integers. */
+/** spec/PROTOCOL.md 9.2, computed with big integers. */
 function fingerprintOf(key: ToyKey, of: Known): number {
   const low32 = (value: bigint) => value & 0xffffffffn;
   return bundlesOf(key, of).reduce((sum, { sequence, kinds: held }) => {

@@ -1,4 +1,4 @@
-/** Credentials that test the rules for certificate chains (docs/PROTOCOL.md 3.6). */
+/** Credentials that test the rules for certificate chains (spec/PROTOCOL.md 3.6). */
 import * as x509 from '@peculiar/x509';
 import { clientAuth, serverAuth } from '../../support/authority.ts';
 import {

@@ -1,4 +1,4 @@
-/** credentials.json (docs/PROTOCOL.md 12.4). */
+/** credentials.json (spec/PROTOCOL.md 12.4). */
 import { clientAuth } from '../../support/authority.ts';
 import { chainCases } from './chain-cases.ts';
 import { authority, cluster, credential, nodeId, nowMs, type Case } from './issuance.ts';

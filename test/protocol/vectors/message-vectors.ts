@@ -1,4 +1,4 @@
-/** messages.json and refused-messages.json (docs/PROTOCOL.md 12.2). */
+/** messages.json and refused-messages.json (spec/PROTOCOL.md 12.2). */
 import { encodeMessage } from '../../../services/gossip/src/format/codec.ts';
 import { signingInputOfExchange } from '../../../services/gossip/src/format/exchange.ts';
 import type { Answer, Message, Question } from '../../../services/gossip/src/format/message.ts';

@@ -1,4 +1,4 @@
-/** records.json (docs/PROTOCOL.md 12.3). */
+/** records.json (spec/PROTOCOL.md 12.3). */
 import {
   type BundleRecord,
   decodeBundle,

@@ -1,5 +1,5 @@
 /**
- * signatures.json (docs/PROTOCOL.md 12.5): what Ed25519 libraries agree on, and what they do not ("Taming the many EdDSAs",
+ * signatures.json (spec/PROTOCOL.md 12.5): what Ed25519 libraries agree on, and what they do not ("Taming the many EdDSAs",
  * Chalkias et al. 2020): points of small and of mixed order, encodings that are not canonical, S beyond the group order.
  */
 import { createHash } from 'node:crypto';

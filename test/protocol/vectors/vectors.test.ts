@@ -1,4 +1,4 @@
-/** Checks the vector files as a second implementation would (docs/PROTOCOL.md section 12). */
+/** Checks the vector files as a second implementation would (spec/PROTOCOL.md section 12). */
 import { createHash, createPublicKey, verify, X509Certificate as NodeCertificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

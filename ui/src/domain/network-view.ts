@@ -47,7 +47,7 @@ export interface NetworkView {
   readonly lastRejectedMs: RejectionTimes;
 }
 
-/** More than any node tracks (docs/PROTOCOL.md section 11, limits.maxOrigins): a larger view is invalid. */
+/** More than any node tracks (spec/PROTOCOL.md section 11, limits.maxOrigins): a larger view is invalid. */
 export const maxNodes = 25_000;
 /** Definitions above which unused ones are dropped. */
 const maxMetrics = 2_000;

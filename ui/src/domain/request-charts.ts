@@ -17,7 +17,7 @@ interface Convention {
   readonly counter?: string;
 }
 
-/** The first histogram that a service has is drawn. docs/start/web-ui.md lists these names. */
+/** The first histogram that a service has is drawn. docs/telemetry/web-ui.md lists these names. */
 const conventions: readonly Convention[] = [
   // OpenTelemetry and ASP.NET Core. The exporter for JavaScript appends no unit.
   { histogram: 'http_server_request_duration_seconds' },

@@ -13,7 +13,7 @@ const seedsResponse = object(
       description: 'The seeds that an operator has signed. The seeds in the settings of a node are not shown',
       items: { type: 'string' },
     },
-    entries: { type: 'string', description: 'The signed seeds, base64url (docs/PROTOCOL.md 6.12)' },
+    entries: { type: 'string', description: 'The signed seeds, base64url (spec/PROTOCOL.md 6.12)' },
     tooOld: {
       type: 'array',
       description: 'Empty or absent. The command line of 0.10.0 requires the field',
@@ -36,7 +36,7 @@ export const replaceSeeds = {
   method: 'POST',
   path: paths.seeds,
   summary: 'Spread seeds that an operator key has signed',
-  query: { entry: { type: 'string', description: 'The signed seeds, base64url (docs/PROTOCOL.md 6.12)' } },
+  query: { entry: { type: 'string', description: 'The signed seeds, base64url (spec/PROTOCOL.md 6.12)' } },
   required: ['entry'],
   isSigned: true,
   savedFiles: ['seeds.json'],

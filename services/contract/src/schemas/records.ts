@@ -18,10 +18,10 @@ export const recordResponse = object({
   cluster: { type: 'string' },
   bundles: {
     type: 'array',
-    description: 'The current bundles, newest first, exactly as signed (docs/PROTOCOL.md section 4)',
+    description: 'The current bundles, newest first, exactly as signed (spec/PROTOCOL.md section 4)',
     items: signedBundle,
   },
-  credential: { type: 'string', description: 'base64 (docs/PROTOCOL.md section 3)' },
+  credential: { type: 'string', description: 'base64 (spec/PROTOCOL.md section 3)' },
   equivocation: {
     anyOf: [{ type: 'null' }, object({ first: { type: 'string' }, second: { type: 'string' } })],
     description: 'Two conflicting bundles, base64, that prove the equivocation',

@@ -17,7 +17,7 @@ export const revocationsResponse = object({
       revokedAt: { type: 'string', format: 'date-time' },
     }),
   },
-  entries: { type: 'string', description: 'The same as signed entries, base64url (docs/PROTOCOL.md 5.14)' },
+  entries: { type: 'string', description: 'The same as signed entries, base64url (spec/PROTOCOL.md 5.14)' },
   appliedBy: { type: 'integer', description: 'Nodes that confirm the same revocations, this one included' },
   pending: {
     type: 'array',

@@ -75,7 +75,7 @@ const table = {
   'no-engine-access': {
     class: 'obstacle',
     text: 'STARLING_DOCKER is not set',
-    remedy: 'Set `STARLING_DOCKER`, as docs/detect/containers.md describes.',
+    remedy: 'Set `STARLING_DOCKER`, as docs/monitor/machines.md describes.',
   },
   'engine-silent': {
     class: 'obstacle',
@@ -90,25 +90,25 @@ const table = {
   'part-unseen': {
     class: 'accepted',
     text: 'the cluster lacks this part, or hides it from pods',
-    remedy: 'If the cluster has the part, let pods reach it. docs/operate/platforms.md says what each platform hides.',
+    remedy: 'If the cluster has the part, let pods reach it. docs/operate/kubernetes.md says what each platform hides.',
   },
   'router-blocked': {
     class: 'obstacle',
     text: 'connections to its pods fail, so the requests skip it',
     remedy:
-      "Open the ports of the router's pods between all machines, and admit Starling's pods in its NetworkPolicy (docs/operate/platforms.md).",
+      "Open the ports of the router's pods between all machines, and admit Starling's pods in its NetworkPolicy (docs/operate/kubernetes.md).",
   },
   'requests-need-logs': {
     class: 'obstacle',
     text: 'it counts its requests only in its access log',
     remedy:
-      'Set `STARLING_LOGS=true`, and let the node read the log. Messages then also quote error lines (docs/investigate/logs.md).',
+      'Set `STARLING_LOGS=true`, and let the node read the log. Messages then also quote error lines (docs/monitor/incidents.md).',
   },
   'pod-logs-off': {
     class: 'accepted',
     text: 'the logs of pods are not read',
     remedy:
-      'With `node.logs=true`, a message quotes up to three new error lines of the failing workload, which often name the cause. Every member and receiver can read these lines, without their values and addresses (docs/investigate/logs.md).',
+      'With `node.logs=true`, a message quotes up to three new error lines of the failing workload, which often name the cause. Every member and receiver can read these lines, without their values and addresses (docs/monitor/incidents.md).',
   },
   'no-access-log': {
     class: 'obstacle',
@@ -144,24 +144,24 @@ const table = {
     class: 'obstacle',
     text: 'its pods have no port named metrics',
     remedy:
-      "Switch on the metrics in the controller's chart: `controller.metrics.enabled=true` for ingress-nginx. docs/detect/requests.md lists the controllers.",
+      "Switch on the metrics in the controller's chart: `controller.metrics.enabled=true` for ingress-nginx. docs/monitor/sites.md lists the controllers.",
   },
   'requests-unreadable': {
     class: 'fault',
     text: 'its counts cannot be read',
     remedy:
-      "Let the node read the router's configuration and log, or reach its metrics. `STARLING_REQUESTS_FROM` names another source (docs/detect/requests.md).",
+      "Let the node read the router's configuration and log, or reach its metrics. `STARLING_REQUESTS_FROM` names another source (docs/monitor/sites.md).",
   },
   'requests-uncounted': {
     class: 'fault',
     text: "the router's counts lack Starling's own probes",
     remedy:
-      'After a rotation, let the server reopen its log, as with `nginx -s reopen`. Otherwise let the router log or count the requests to the site (docs/detect/requests.md).',
+      'After a rotation, let the server reopen its log, as with `nginx -s reopen`. Otherwise let the router log or count the requests to the site (docs/monitor/sites.md).',
   },
   'requests-shared': {
     class: 'obstacle',
     text: 'its requests are counted together with a closed site',
-    remedy: 'Let the router count each site apart, as with an `access_log` for each site (docs/detect/requests.md).',
+    remedy: 'Let the router count each site apart, as with an `access_log` for each site (docs/monitor/sites.md).',
   },
   'requests-unattributed': {
     class: 'obstacle',
@@ -171,7 +171,7 @@ const table = {
   'no-machine-access': {
     class: 'obstacle',
     text: 'no access to the machines',
-    remedy: 'Choose a wider `node.access` in the chart (docs/reference/kubernetes-access.md).',
+    remedy: 'Choose a wider `node.access` in the chart (docs/operate/privacy.md).',
   },
   'telemetry-only': {
     class: 'obstacle',
@@ -187,19 +187,19 @@ const table = {
   'no-receiver': {
     class: 'obstacle',
     text: 'no machine sends notifications',
-    remedy: 'Add a receiver, as docs/alert/notifications.md describes.',
+    remedy: 'Add a receiver, as docs/monitor/notifications.md describes.',
   },
   'no-sender-outside': {
     class: 'obstacle',
     text: 'nobody is notified if the whole cluster fails, because all senders run in it',
     remedy:
-      'Add a host outside the cluster (docs/operate/outside.md), or set a heartbeat in `node.notify.heartbeatSecret`. To accept this gap, mute the rule `no-sender-outside`.',
+      'Add a host outside the cluster (docs/operate/several-locations.md), or set a heartbeat in `node.notify.heartbeatSecret`. To accept this gap, mute the rule `no-sender-outside`.',
   },
   'untrusted-members': {
     class: 'obstacle',
     text: 'their records are rejected, because their root is not trusted',
     remedy:
-      'Give every cluster and host all roots. Run `starling init --kubernetes NAME` for each cluster, and then the commands that it prints (docs/operate/outside.md).',
+      'Give every cluster and host all roots. Run `starling init --kubernetes NAME` for each cluster, and then the commands that it prints (docs/operate/several-locations.md).',
   },
   'senders-unheard': {
     class: 'obstacle',
@@ -209,13 +209,13 @@ const table = {
   'crowded-seed': {
     class: 'obstacle',
     text: 'too many hosts behind routers depend on one node',
-    remedy: 'Invite another machine with a public address, and add it with `starling seeds` (docs/operate/routers.md).',
+    remedy:
+      'Invite another machine with a public address, and add it with `starling seeds` (docs/operate/several-locations.md).',
   },
   'chart-value': {
     class: 'accepted',
     text: 'a value of the Helm chart leaves it out',
-    remedy:
-      'Change the named value with `helm upgrade`. docs/reference/kubernetes-access.md says what each value costs.',
+    remedy: 'Change the named value with `helm upgrade`. docs/operate/privacy.md says what each value costs.',
   },
   'none-seen': {
     class: 'accepted',
@@ -225,7 +225,7 @@ const table = {
   'not-measured': {
     class: 'accepted',
     text: 'it cannot be measured',
-    remedy: 'If the values matter, supply them as custom metrics (docs/detect/custom-metrics.md).',
+    remedy: 'If the values matter, supply them as custom metrics (docs/telemetry/own-numbers.md).',
   },
   'not-gossiped': {
     class: 'obstacle',
@@ -269,7 +269,7 @@ const table = {
   'replica-sum': {
     class: 'accepted',
     text: 'the rule evaluates each replica, and not their sum',
-    remedy: 'Make sure that the threshold fits one replica (docs/alert/rules.md).',
+    remedy: 'Make sure that the threshold fits one replica (docs/monitor/rules.md).',
   },
   'not-expected': {
     class: 'accepted',
@@ -292,7 +292,7 @@ const table = {
     isClosedByCheck: true,
     text: 'the probe gets only a redirect, a login or a status 4xx',
     remedy:
-      'Choose a page that needs what visitors need, and that is safe to request every minute (docs/detect/site-probes.md). If the site is meant only to redirect, add a check.',
+      'Choose a page that needs what visitors need, and that is safe to request every minute (docs/monitor/sites.md). If the site is meant only to redirect, add a check.',
   },
 
   'site-other': {

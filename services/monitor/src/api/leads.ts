@@ -1,6 +1,6 @@
 /**
  * Words a whole incident, given its leading finding. The harm comes first. "Because" is said only of a witnessed cause, and
- * everything else is a lead (docs/investigate/incidents.md).
+ * everything else is a lead (docs/monitor/incidents.md).
  *
  *     shop is down, because redis on db-1 was killed (signal 9)
  *     shop is down; /etc/hosts was changed on web-1 just before

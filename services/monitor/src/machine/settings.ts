@@ -8,7 +8,7 @@ export const expectationSettings = {
     settingNames.expectations,
     'true',
     readBoolean,
-    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/detect/ports.md). Every member can read the ports and mount points.',
+    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/monitor/machines.md). Every member can read the ports and mount points.',
   ),
 } as const;
 

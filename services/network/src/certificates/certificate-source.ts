@@ -16,7 +16,7 @@ import { type NodeId, periodError } from '@starling/gossip/format';
 import { clusterTagOf, makeCredential } from './credential.ts';
 
 export interface NodeCertificates extends Certificates {
-  /** Lets the leaf vouch for this node (docs/PROTOCOL.md 3.2). */
+  /** Lets the leaf vouch for this node (spec/PROTOCOL.md 3.2). */
   readonly credential: Uint8Array;
 }
 

@@ -1,4 +1,4 @@
-/** Makes and verifies the credential that joins a node id to the certificate authority (docs/PROTOCOL.md section 3). */
+/** Makes and verifies the credential that joins a node id to the certificate authority (spec/PROTOCOL.md section 3). */
 import { sign } from 'node:crypto';
 import {
   CertificateError,
@@ -36,7 +36,7 @@ export interface CredentialParts extends Pick<TlsCertificates, 'chainPem' | 'key
 
 /**
  * Valid as long as the leaf.
- * @throws CertificateError for a key whose type docs/PROTOCOL.md 3.2 does not allow, or a chain that is too long
+ * @throws CertificateError for a key whose type spec/PROTOCOL.md 3.2 does not allow, or a chain that is too long
  */
 export function makeCredential({ clusterTag, nodeId, chainPem, keyPem }: CredentialParts): Uint8Array {
   const chain = parseCertificates(chainPem) ?? [];

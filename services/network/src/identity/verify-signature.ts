@@ -1,5 +1,5 @@
 /**
- * Verifies signatures of nodes (docs/PROTOCOL.md 4.4). The first ones in each turn of the event loop are verified on the main
+ * Verifies signatures of nodes (spec/PROTOCOL.md 4.4). The first ones in each turn of the event loop are verified on the main
  * thread, because handing one to a thread costs up to half as much as verifying it. The others go to the thread pool, so that
  * a burst does not block the event loop.
  */

@@ -1,5 +1,5 @@
 /**
- * `starling-telemetry/network`: lets any Node.js program join a Starling network (docs/network/README.md).
+ * `starling-telemetry/network`: lets any Node.js program join a Starling network (docs/library/guide.md).
  *
  * This file opens the real folder, key, certificates and sockets, and program.ts runs topics and members on them. The
  * library takes over no part of its process: it installs no signal handler, sets no flag of V8, and has no log.

@@ -1,5 +1,5 @@
 /**
- * Lets a program in a pod join the network of a Helm release (docs/network/kubernetes.md). The library imports this file
+ * Lets a program in a pod join the network of a Helm release (docs/library/guide.md). The library imports this file
  * only for the option `kubernetes`.
  *
  * The token of the pod's service account tells who the pod is, and pod-release.ts follows the release. The pod waits for

@@ -1,6 +1,6 @@
 /**
  * Validates the address of a new client before any state is kept for it: its first Initial packet is answered by Retry, and
- * only a client that returns the token is accepted (RFC 9000 section 8.1; docs/PROTOCOL.md 2.5). Both are rate limited.
+ * only a client that returns the token is accepted (RFC 9000 section 8.1; spec/PROTOCOL.md 2.5). Both are rate limited.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { formatHostPort, type HostPort } from '@starling/runtime';

@@ -70,7 +70,7 @@ export abstract class BaseConnection<
   /** What was measured since the previous call. */
   abstract readLink(): LinkReading;
 
-  /** The other side has only tested whether it can connect (docs/PROTOCOL.md 2.8), so no handshake has failed. */
+  /** The other side has only tested whether it can connect (spec/PROTOCOL.md 2.8), so no handshake has failed. */
   get isProbe(): boolean {
     return false;
   }

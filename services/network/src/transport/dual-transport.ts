@@ -210,7 +210,7 @@ class DualTransport implements Transport {
     attempt.pending.clear();
   }
 
-  /** Dials over QUIC after about `waitMs`, and again until it succeeds. The engine then replaces the connection over TCP (docs/PROTOCOL.md 7.2). */
+  /** Dials over QUIC after about `waitMs`, and again until it succeeds. The engine then replaces the connection over TCP (spec/PROTOCOL.md 7.2). */
   #scheduleReturn(connection: ConnectionId, address: Address, waitMs: number): void {
     const jitter = 0.75 + Math.random() / 2;
     const timer = setTimeout(() => {

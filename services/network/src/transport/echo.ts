@@ -1,6 +1,6 @@
 /**
  * Numbered datagrams with which both ends of a QUIC connection measure its round trip, and its loss in each direction
- * (docs/PROTOCOL.md 2.7). The library has only a smoothed round trip, and counts loss in one direction.
+ * (spec/PROTOCOL.md 2.7). The library has only a smoothed round trip, and counts loss in one direction.
  */
 import type { PacketCount } from '@starling/runtime';
 

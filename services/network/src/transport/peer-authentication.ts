@@ -62,7 +62,7 @@ function describeDistrust(chain: readonly Uint8Array[], { trustedUntilMs, isRevo
 }
 
 /**
- * When the first certificate of the peer's chain expires, on the clock of `performance.now()` (docs/PROTOCOL.md 2.4). Null when
+ * When the first certificate of the peer's chain expires, on the clock of `performance.now()` (spec/PROTOCOL.md 2.4). Null when
  * the chain is not trusted.
  */
 export function trustEndMs(

@@ -1,5 +1,5 @@
 /**
- * Tests the path to the gossip port of another node, outside of any connection (docs/PROTOCOL.md 2.8). Each probe has a socket
+ * Tests the path to the gossip port of another node, outside of any connection (spec/PROTOCOL.md 2.8). Each probe has a socket
  * of its own, and ends within `probeMs`.
  */
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Assembles messages that arrive in pieces, one message per stream (docs/PROTOCOL.md 2.3). */
+/** Assembles messages that arrive in pieces, one message per stream (spec/PROTOCOL.md 2.3). */
 
 interface PartialMessage {
   /** Longer than what has arrived: pieces may be of one byte each, and a copy for each would be quadratic. */

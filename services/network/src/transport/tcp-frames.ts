@@ -1,4 +1,4 @@
-/** Frames of a connection over TCP (docs/PROTOCOL.md 2.6): u8 type, three bytes length, payload. */
+/** Frames of a connection over TCP (spec/PROTOCOL.md 2.6): u8 type, three bytes length, payload. */
 import type { TcpReason } from './transport.ts';
 import { limits } from '@starling/gossip';
 
@@ -99,7 +99,7 @@ export function decodeSetup([high, low, obstacle]: Uint8Array): Setup | null {
   return { port: high * 256 + low, quicObstacle: obstacles[obstacle] ?? null };
 }
 
-/** `code` is one byte (docs/PROTOCOL.md 7.3); `reason` is truncated. */
+/** `code` is one byte (spec/PROTOCOL.md 7.3); `reason` is truncated. */
 export function closeFrame(code: number, reason: string): Frame {
   return { type: frameTypes.close, payload: Uint8Array.of(code, ...Buffer.from(reason.slice(0, 200), 'latin1')) };
 }

@@ -1,6 +1,6 @@
 /**
  * The TCP adapter of the transport port: TLS 1.3 with the same certificates, checks and limits as QUIC, for machines and networks
- * where QUIC does not work. docs/PROTOCOL.md 2.6 has the frames.
+ * where QUIC does not work. spec/PROTOCOL.md 2.6 has the frames.
  */
 import { constants, type X509Certificate } from 'node:crypto';
 import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
@@ -390,7 +390,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
   }
 }
 
-/** The certificates that the peer presented: DER, leaf first. OpenSSL appends the root, which is not part of a chain (docs/PROTOCOL.md 3.6). */
+/** The certificates that the peer presented: DER, leaf first. OpenSSL appends the root, which is not part of a chain (spec/PROTOCOL.md 3.6). */
 function chainOf(socket: tls.TLSSocket): Uint8Array[] {
   const chain: X509Certificate[] = [];
   for (let next = socket.getPeerX509Certificate(); next !== undefined; next = next.issuerCertificate) chain.push(next);

@@ -1,4 +1,4 @@
-/** Carries the version of the protocol (docs/PROTOCOL.md 2.1). */
+/** Carries the version of the protocol (spec/PROTOCOL.md 2.1). */
 export const applicationProtocol = 'starling/1';
-/** docs/PROTOCOL.md 2.4. */
+/** spec/PROTOCOL.md 2.4. */
 export const signatureAlgorithms = 'ecdsa_secp256r1_sha256:ed25519';

@@ -12,7 +12,7 @@ export const transportLimits = {
   suspendedMs: 15_000,
   /**
    * The path is dead when nothing arrived for this long after data was sent, milliseconds: a NAT may have forgotten its
-   * mapping, or the network is gone. Peers that notice this are how a failure is detected (docs/PROTOCOL.md 8.12).
+   * mapping, or the network is gone. Peers that notice this are how a failure is detected (spec/PROTOCOL.md 8.12).
    */
   unansweredMs: 4_000,
   /** Stalls of this process postpone the deadline of an unanswered connection until they add up to this time. */

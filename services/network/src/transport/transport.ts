@@ -103,7 +103,7 @@ export function numberConnections(): () => ConnectionId {
 /** Adds to a counter of the transport. The names are stable: metrics and tests read them. */
 export type IncrementCounter = (name: string, amount?: number) => void;
 
-/** docs/PROTOCOL.md 7.3. The close codes of the engine are smaller. */
+/** spec/PROTOCOL.md 7.3. The close codes of the engine are smaller. */
 export const transportCloseCodes = {
   refused: 0x20,
   expired: 0x21,

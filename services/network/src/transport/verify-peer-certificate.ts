@@ -1,5 +1,5 @@
 /**
- * Checks what TLS does not: the names and usages of the peer's leaf (docs/PROTOCOL.md 2.1, 2.2). The library has checked its
+ * Checks what TLS does not: the names and usages of the peer's leaf (spec/PROTOCOL.md 2.1, 2.2). The library has checked its
  * dates and the possession of its key before; the caller checks for how long its chain is trusted.
  */
 import { X509Certificate } from 'node:crypto';
@@ -48,10 +48,10 @@ export function verifyPeerCertificate(
   if (uri === undefined || parsed === null) return reject('wrong-uri');
   if (parsed.cluster !== cluster) return reject('wrong-cluster');
   if (parsed.form === 'gateway') return reject('not-a-node');
-  // The holder of a shared leaf can be any number of nodes, so only nodes that use one themselves accept it (docs/PROTOCOL.md 3.1).
+  // The holder of a shared leaf can be any number of nodes, so only nodes that use one themselves accept it (spec/PROTOCOL.md 3.1).
   if (parsed.form === 'shared' && !own.isShared) return reject('wrong-uri');
   const fingerprint = sha256(der);
-  // This node dialled itself, or its key was copied (docs/PROTOCOL.md 2.4). With a shared leaf, all nodes present the same one.
+  // This node dialled itself, or its key was copied (spec/PROTOCOL.md 2.4). With a shared leaf, all nodes present the same one.
   if (parsed.form !== 'shared' && equalBytes(fingerprint, own.fingerprint)) return reject('ourselves');
   return { ok: true, value: { fingerprint, uri } };
 }

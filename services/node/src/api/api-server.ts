@@ -222,7 +222,7 @@ function clientCertificateProblem(socket: Socket, cluster: string, wallMs: numbe
     return refuse('The certificate has expired since the connection was opened. Renew it and reconnect.');
   const id = parseSpiffeId(soleUriOf(leaf) ?? '');
   if (id === null)
-    return refuse('The certificate must contain exactly one URI, in a form listed in docs/PROTOCOL.md section 3.1.');
+    return refuse('The certificate must contain exactly one URI, in a form listed in spec/PROTOCOL.md section 3.1.');
   if (id.form === 'program') return refuse('The certificate of a program gives no access to the API.');
   return id.cluster === cluster ? null : refuse(`The certificate does not belong to the cluster "${cluster}".`);
 }

@@ -159,7 +159,7 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
   ],
   'limit-reached': ({ limit }) => [
     'warn',
-    'Limit reached, data was dropped (docs/PROTOCOL.md section 11)',
+    'Limit reached, data was dropped (spec/PROTOCOL.md section 11)',
     { limit },
     `limit ${limit}`,
   ],

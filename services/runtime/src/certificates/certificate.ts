@@ -76,7 +76,7 @@ export function sha256(bytes: Uint8Array | string): Uint8Array {
   return createHash('sha256').update(bytes).digest();
 }
 
-/** Identifies the key of a certificate, whatever certificate contains it (docs/PROTOCOL.md 5.14). */
+/** Identifies the key of a certificate, whatever certificate contains it (spec/PROTOCOL.md 5.14). */
 export function keyIdOf({ publicKey }: Pick<DecodedCertificate, 'publicKey'>): string {
   return createHash('sha256').update(publicKey).digest('hex').slice(0, 32);
 }
@@ -128,7 +128,7 @@ function withoutIndentation(pem: string): string {
   return `${lines.filter((line) => line !== '').join('\n')}\n`;
 }
 
-/** The types that a leaf may have (docs/PROTOCOL.md 3.2); null for any other. */
+/** The types that a leaf may have (spec/PROTOCOL.md 3.2); null for any other. */
 export function leafKeyType(key: KeyObject): 'p256' | 'ed25519' | null {
   if (key.asymmetricKeyType === 'ed25519') return 'ed25519';
   return key.asymmetricKeyType === 'ec' && key.asymmetricKeyDetails?.namedCurve === 'prime256v1' ? 'p256' : null;

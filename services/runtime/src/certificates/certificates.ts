@@ -1,4 +1,4 @@
-/** The certificates that a process uses: whether leaf, key and roots fit together and others will accept them (docs/PROTOCOL.md 2.1, 3.1). */
+/** The certificates that a process uses: whether leaf, key and roots fit together and others will accept them (spec/PROTOCOL.md 2.1, 3.1). */
 import { createPublicKey } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import {
@@ -55,7 +55,7 @@ export interface Certificates extends TlsCertificates, ValidityPeriod {
   /** After this Unix time, the same files give another chain or other roots for TLS. */
   readonly rebuildAtMs: number;
   readonly uri: string;
-  /** Whether the leaf may vouch for any node (docs/PROTOCOL.md 3.1). */
+  /** Whether the leaf may vouch for any node (spec/PROTOCOL.md 3.1). */
   readonly isShared: boolean;
   /** SHA-256 of the leaf, 32 bytes. */
   readonly fingerprint: Uint8Array;

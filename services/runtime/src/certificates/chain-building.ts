@@ -1,5 +1,5 @@
 /**
- * Builds the chain that a process presents from the certificates in its files (docs/PROTOCOL.md 3.6).
+ * Builds the chain that a process presents from the certificates in its files (spec/PROTOCOL.md 3.6).
  *
  * Authorities deliver more than one path: a file may hold an expired and a renewed intermediate, or a cross-signature
  * by a root that is no longer trusted. TLS skips such certificates, but the verifier of a credential accepts only an exact

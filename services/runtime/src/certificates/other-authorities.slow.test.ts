@@ -1,4 +1,4 @@
-/** Setups that OpenSSL accepts, but that break a rule of docs/PROTOCOL.md 3.6. */
+/** Setups that OpenSSL accepts, but that break a rule of spec/PROTOCOL.md 3.6. */
 import { expect, it } from 'vitest';
 import {
   generateKey,

@@ -1,4 +1,4 @@
-/** The roots that a process trusts (docs/PROTOCOL.md 3.6). */
+/** The roots that a process trusts (spec/PROTOCOL.md 3.6). */
 import type { X509Certificate } from 'node:crypto';
 import {
   checkChain,

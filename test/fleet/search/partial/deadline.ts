@@ -22,7 +22,7 @@ export function countedDeadlineOf({ fromMs }: Period, harmedAtMs: readonly numbe
 }
 
 /**
- * Whether docs/detect/requests.md says that this partial harm sends no message. Debian's access log has no durations, and a
+ * Whether docs/monitor/sites.md says that this partial harm sends no message. Debian's access log has no durations, and a
  * site needs four times its usual share of failures.
  */
 export function isBeyondStatedLimits({ service, fromMs, toMs }: Period, { system, deeds, harms }: Run): boolean {

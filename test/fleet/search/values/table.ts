@@ -1,4 +1,4 @@
-/** Prints the value of each exception (docs/develop/search.md). */
+/** Prints the value of each exception (test/fleet/search/README.md). */
 import type { Difference, SeedValues, Trial } from './values.ts';
 
 const maxListedSeeds = 6;

@@ -1,4 +1,4 @@
-/** The service `shop/orders` of docs/network/kubernetes.md. Only the image's name and the folder of the files are replaced. */
+/** The service `shop/orders` of docs/library/guide.md. Only the image's name and the folder of the files are replaced. */
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { kubectl, list, type Pod, root, run } from './kubectl.ts';
 import { buildImage } from './machines.ts';
 
-const page = readFileSync(join(root, 'docs', 'network', 'kubernetes.md'), 'utf8');
+const page = readFileSync(join(root, 'docs', 'library', 'guide.md'), 'utf8');
 const [values = '', program = '', manifest = ''] = [...page.matchAll(/^```\w+\n([^]+?)^```/gm)].map(([, text]) => text);
 
 export const commands = page.replaceAll(/^```[^]+?^```/gm, '').match(/(?<=^ {4})\S.*/gm) ?? [];

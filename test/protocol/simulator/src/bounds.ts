@@ -11,7 +11,7 @@ export function exceededLimits(statistics: EngineStatistics, dials: number): str
     ['pending verifications', statistics.pendingVerifications, limits.maxPendingVerifications],
     ['addresses', statistics.addresses, limits.maxDiscoveredAddresses + limits.maxLearnedAddresses],
     ['dials', dials, limits.maxDials],
-    // All current bundles of each origin may wait for each peer (docs/PROTOCOL.md 7.4).
+    // All current bundles of each origin may wait for each peer (spec/PROTOCOL.md 7.4).
     ['queued bytes', statistics.queuedBytes, statistics.peers * statistics.origins * limits.maxOriginBytes],
   ];
   return bounds

@@ -17,7 +17,7 @@ import type { World } from './world.ts';
 const dialDeadlineMs = 4_000;
 /**
  * A dead path is noticed when something that was sent over it is not answered for this long, and something is sent at least this
- * often, milliseconds (docs/PROTOCOL.md 2.5).
+ * often, milliseconds (spec/PROTOCOL.md 2.5).
  */
 const unansweredMs = 3_400;
 const keepAliveMs = 2_700;

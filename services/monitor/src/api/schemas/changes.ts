@@ -6,7 +6,7 @@ export const change = object(
     type: {
       type: 'string',
       description:
-        'Such as `kernel`, `upgraded`, `restarted`, `rollout` or `mark` (docs/investigate/changes.md). Later releases may add types',
+        'Such as `kernel`, `upgraded`, `restarted`, `rollout` or `mark` (docs/monitor/incidents.md). Later releases may add types',
     },
     subject: {
       type: 'string',

@@ -27,7 +27,7 @@ export const lead = object(
     type: {
       type: 'string',
       description:
-        '`change`, `wait`, `fault`, `errors`, `nearby` or `earlier-change` (docs/investigate/incidents.md). Later releases may add types',
+        '`change`, `wait`, `fault`, `errors`, `nearby` or `earlier-change` (docs/monitor/incidents.md). Later releases may add types',
     },
     title: { type: 'string', description: 'Such as `postgresql on db-1 logs new errors`' },
     text: { type: 'string', description: 'The whole observation, with its figures and its quotation' },

@@ -9,13 +9,13 @@ export const checkSettings = {
     settingNames.checks,
     'true',
     readBoolean,
-    'Lets this node probe the checks of the policy (docs/detect/services.md). With `false`, the node sends no such request, and other nodes take over.',
+    'Lets this node probe the checks of the policy (docs/monitor/checks.md). With `false`, the node sends no such request, and other nodes take over.',
   ),
   publicSites: setting(
     settingNames.publicSites,
     'false',
     readBoolean,
-    'Lets this node request the public names of up to 50 sites of Kubernetes clusters once a minute (docs/operate/outside.md). Any user who can edit an Ingress controls these names.',
+    'Lets this node request the public names of up to 50 sites of Kubernetes clusters once a minute (docs/operate/several-locations.md). Any user who can edit an Ingress controls these names.',
   ),
 } as const;
 

@@ -56,7 +56,7 @@ const settings = {
     settingNames.policy,
     null,
     readPath,
-    'JSON or YAML file with rules and checks (docs/alert/policy.md). Give all nodes the same file. A file with content replaces the policy of `starling apply`. Changes take effect without a restart.',
+    'JSON or YAML file with rules and checks (docs/monitor/rules.md). Give all nodes the same file. A file with content replaces the policy of `starling apply`. Changes take effect without a restart.',
   ),
   firstPolicy: setting(
     settingNames.firstPolicy,

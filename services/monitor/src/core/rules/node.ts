@@ -67,7 +67,7 @@ const settings = {
     settingNames.rules,
     null,
     readPath,
-    'JSON file that changes the rules by which this node checks its machine (docs/alert/rules.md). Changes take effect without a restart.',
+    'JSON file that changes the rules by which this node checks its machine (docs/monitor/rules.md). Changes take effect without a restart.',
   ),
   pageCertificate: setting(
     settingNames.pageCertificate,

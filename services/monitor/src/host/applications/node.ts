@@ -1,6 +1,6 @@
 /**
  * Lets an application publish its own numbers with one label on its container, or one annotation on its pod
- * (docs/detect/custom-metrics.md):
+ * (docs/telemetry/own-numbers.md):
  *
  *     starling.metrics: "9100 queue_length"
  *

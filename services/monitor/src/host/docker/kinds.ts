@@ -1,4 +1,4 @@
-/** The findings about the containers of Docker and Podman (docs/detect/containers.md). */
+/** The findings about the containers of Docker and Podman (docs/monitor/machines.md). */
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const dockerKinds: FindingKinds = {

@@ -1,5 +1,5 @@
 /**
- * Reports the containers of Docker and Podman that crash, are unhealthy or stay away (docs/detect/containers.md).
+ * Reports the containers of Docker and Podman that crash, are unhealthy or stay away (docs/monitor/machines.md).
  *
  * With `STARLING_DOCKER`, the machine's reader knows each container by its Compose service or its name, and how its last run has ended
  * (services/monitor/src/machine/container-engine.ts). A container is then a `unit` of the graph, so ports, edges, changes and the examination

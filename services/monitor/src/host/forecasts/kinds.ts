@@ -58,7 +58,7 @@ export const resourceKinds: FindingKinds = {
     meaning:
       'A table of the kernel was full, perhaps only for a moment, so the kernel dropped packets or connections. Neighbours have only this rule, because their count includes permanent entries. Drops of conntrack need `/proc/net/stat/nf_conntrack`.',
     advice:
-      'Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.',
+      'Look for a flood, or raise the limit with `sysctl`. docs/monitor/machines.md names the setting of each limit.',
     rule: {
       metric: 'starling.kernel.limit.refusals',
       measure: 'increase',
@@ -81,7 +81,7 @@ export const resourceKinds: FindingKinds = {
     meaning:
       'A table or pool of the kernel is nearly full. At the limit, the kernel drops packets or fails system calls. Watches of inotify and `fs.aio-max-nr` are not measured. The ports to one destination are counted once a minute, while the machine has enough sockets to take 80 % of its ports, and at most 250,000.',
     advice:
-      'Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.',
+      'Find what uses the resource, or raise the limit with `sysctl`. docs/monitor/machines.md names the setting of each limit.',
     rule: {
       metric: 'starling.kernel.limit.utilization',
       // The count of neighbours includes permanent entries, to which the limit does not apply.

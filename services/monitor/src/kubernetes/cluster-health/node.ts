@@ -1,5 +1,5 @@
 /**
- * Finds faults of the parts of a Kubernetes cluster, such as DNS and the API server (docs/detect/kubernetes.md).
+ * Finds faults of the parts of a Kubernetes cluster, such as DNS and the API server (docs/monitor/kubernetes.md).
  *
  * From inside one pod, nobody can tell whether such a fault affects one machine or the whole cluster. Every node
  * therefore probes from its own pod (probe-round.ts), and three nodes also read the Leases of the control plane. Each node

@@ -1,6 +1,6 @@
 /**
  * Compares what Kubernetes says about its machines with what Starling's nodes see of each other
- * (docs/detect/kubernetes.md).
+ * (docs/monitor/kubernetes.md).
  *
  * Without Kubernetes, Starling cannot tell a dead machine from a machine that an autoscaler has removed. Nor does it
  * notice a machine on which its pod never starts. Three of the nodes therefore watch the Kubernetes API, and publish

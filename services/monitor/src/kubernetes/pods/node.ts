@@ -1,5 +1,5 @@
 /**
- * Reports crashing, CPU-throttled and evicted pods on a Kubernetes machine (docs/detect/workloads.md).
+ * Reports crashing, CPU-throttled and evicted pods on a Kubernetes machine (docs/monitor/kubernetes.md).
  *
  * Listing all pods from the Kubernetes API would be expensive. The
  * node therefore inspects its own machine twice a minute. The names of the kubelet's log files show how often each

@@ -1,5 +1,5 @@
 /**
- * Finds dead workloads and pods that cannot start in a Kubernetes cluster (docs/detect/workloads.md).
+ * Finds dead workloads and pods that cannot start in a Kubernetes cluster (docs/monitor/kubernetes.md).
  *
  * Three elected nodes watch the Deployments and all other owners of pods. The status of a workload decides whether the
  * workload is dead. Warning events only give the reason, because a healthy cluster has hundreds of them. Comparing the

@@ -1,6 +1,6 @@
 /**
  * The kinds of findings about the network: loss, delay, unreachable peers and MTU. Their rules are evaluated for each
- * link (docs/detect/links.md).
+ * link (docs/monitor/machines.md).
  */
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Finds packet loss, delay, unreachable peers and MTU problems between machines, and says where the fault is
- * (docs/detect/links.md).
+ * (docs/monitor/machines.md).
  *
  * One bad link does not show which end is at fault. So each node measures the links to its own peers (link-monitor.ts),
  * and publishes which of them are bad. Every node then looks for the simplest explanation of all bad links: one node, a

@@ -1,4 +1,4 @@
-/** What each reason for rejecting a record means, and what to do: docs/PROTOCOL.md section 5, docs/alerts.md. */
+/** What each reason for rejecting a record means, and what to do: spec/PROTOCOL.md section 5, docs/reference/alerts.md. */
 import type { RejectionReason } from '@starling/gossip/format';
 import type { FindingDraft } from '../../core/findings/finder.ts';
 import { quietIf } from '../../core/findings/quiet.ts';

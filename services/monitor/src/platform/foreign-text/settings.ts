@@ -7,6 +7,6 @@ export const logSettings = {
     settingNames.logs,
     'false',
     readBoolean,
-    'Reads the last minutes of the log of a service below a failed check, and publishes up to three new error lines (docs/investigate/logs.md). Only plain words, names and short numbers of a line pass; every member and receiver can read the lines. The node needs the groups `systemd-journal` and `adm`. Without this setting, only the common words of an error page are quoted.',
+    'Reads the last minutes of the log of a service below a failed check, and publishes up to three new error lines (docs/monitor/incidents.md). Only plain words, names and short numbers of a line pass; every member and receiver can read the lines. The node needs the groups `systemd-journal` and `adm`. Without this setting, only the common words of an error page are quoted.',
   ),
 } as const;

@@ -84,7 +84,7 @@ export const entranceSettings = {
     settingNames.entrances,
     'notify',
     readOneOf('notify', 'show', 'off'),
-    'Requests the web servers of this machine or the Ingresses of its cluster once a minute (docs/detect/entrances.md); every member can read their names. `show` sends no notification about them.',
+    'Requests the web servers of this machine or the Ingresses of its cluster once a minute (docs/monitor/sites.md); every member can read their names. `show` sends no notification about them.',
   ),
 } as const;
 
@@ -105,7 +105,7 @@ const settings = {
     settingNames.checksSecretsFile,
     null,
     readPath,
-    'File with secret request headers of checks, each with the hosts that may receive it (docs/detect/services.md). A change needs no restart.',
+    'File with secret request headers of checks, each with the hosts that may receive it (docs/monitor/checks.md). A change needs no restart.',
   ),
 } as const;
 

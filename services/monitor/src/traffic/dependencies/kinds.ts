@@ -1,4 +1,4 @@
-/** The finding about a path between services that worked and now fails (docs/detect/dependencies.md). */
+/** The finding about a path between services that worked and now fails (docs/monitor/machines.md). */
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const dependencyKinds: FindingKinds = {

@@ -1,5 +1,5 @@
 /**
- * Learns which services talk to which, and reports a path that worked and now fails (docs/detect/dependencies.md). No
+ * Learns which services talk to which, and reports a path that worked and now fails (docs/monitor/machines.md). No
  * configuration and no root access are needed.
  *
  * Once a minute, the node reads the TCP sockets of its host, containers or pods (learner.ts). A server that programs use regularly becomes an
@@ -38,7 +38,7 @@ const settings = {
     settingNames.dependencies,
     'auto',
     readOneOf('auto', 'true', 'false'),
-    'Learns from the sockets of this machine which ports of which nodes its programs use (docs/detect/dependencies.md). Every member can read these edges, which have no addresses. With `auto`, a node in a Kubernetes pod instead learns which Services the workloads of its machine use, if it has `HOST_ROOT` and `WORKLOADS`.',
+    'Learns from the sockets of this machine which ports of which nodes its programs use (docs/monitor/machines.md). Every member can read these edges, which have no addresses. With `auto`, a node in a Kubernetes pod instead learns which Services the workloads of its machine use, if it has `HOST_ROOT` and `WORKLOADS`.',
   ),
   ...consumerSettings,
   ...daemonSetSettings,

@@ -17,7 +17,7 @@ export const choiceSettings = {
     settingNames.entrancePaths,
     null,
     readChoices,
-    'Gives sites of this machine another path or leaves them out, as in `shop.example=/healthz,old.example=off` (docs/detect/site-probes.md).',
+    'Gives sites of this machine another path or leaves them out, as in `shop.example=/healthz,old.example=off` (docs/monitor/sites.md).',
   ),
 } as const;
 

@@ -1,6 +1,6 @@
 /**
  * Finds the entrances: the addresses at which the owner has already declared that visitors arrive by HTTP
- * (docs/detect/entrances.md). Without entrances, Starling learns of harm only if somebody has typed a check.
+ * (docs/monitor/sites.md). Without entrances, Starling learns of harm only if somebody has typed a check.
  *
  *     cluster.ts     each host and backend of an Ingress, HTTPRoute or IngressRoute, requested through its controller
  *     machine.ts     the sites of nginx, Apache and Caddy (servers/), and the web ports and router labels of containers

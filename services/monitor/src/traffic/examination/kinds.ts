@@ -1,4 +1,4 @@
-/** The findings about a service that runs, but fails its clients (docs/investigate/incidents.md). */
+/** The findings about a service that runs, but fails its clients (docs/monitor/incidents.md). */
 import type { FindingKinds } from '../../core/findings/finding-kind.ts';
 
 export const examinationKinds: FindingKinds = {

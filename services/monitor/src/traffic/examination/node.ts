@@ -1,5 +1,5 @@
 /**
- * Finds the leads of a symptom when all services still run (docs/investigate/incidents.md).
+ * Finds the leads of a symptom when all services still run (docs/monitor/incidents.md).
  *
  * Every node has the graph and all findings, so each node can tell by itself whether one of its services lies below a
  * symptom (examiner.ts). The node then samples the connections of these units, containers and pods (sampler.ts), their processes and, if the

@@ -1,4 +1,4 @@
-/** The metrics in which routers count their requests. docs/detect/requests.md says which rows have met a real router. */
+/** The metrics in which routers count their requests. docs/monitor/sites.md says which rows have met a real router. */
 
 export type Labels = Readonly<Record<string, string | undefined>>;
 

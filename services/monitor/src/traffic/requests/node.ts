@@ -1,5 +1,5 @@
 /**
- * Counts the real requests of each site (docs/detect/requests.md). A probe of the front page misses a broken checkout, but the
+ * Counts the real requests of each site (docs/monitor/sites.md). A probe of the front page misses a broken checkout, but the
  * router sees every request.
  *
  * Every 30 s, a node reads the routers of its own machine (machine-routers.ts, pod-routers.ts): their Prometheus metrics
@@ -68,7 +68,7 @@ const settings = {
     settingNames.requests,
     'true',
     readBoolean,
-    'Counts the real requests of each site, from the metrics of the routers on this machine, and with `LOGS` from their access logs (docs/detect/requests.md). Every member can read the counts, and the names of sites and backends.',
+    'Counts the real requests of each site, from the metrics of the routers on this machine, and with `LOGS` from their access logs (docs/monitor/sites.md). Every member can read the counts, and the names of sites and backends.',
   ),
   requestsCritical: setting(
     settingNames.requestsCritical,
