@@ -1,15 +1,10 @@
 /** Hands out the commands of a page of the manual, so that a test runs the page's own lines, and overlooks none of them. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { pageOf, sectionOf } from './manual-sections.ts';
 
 /** Returns a page below docs/, or only one of its sections if the path ends in `#` and a heading. */
 function readPage(path: string): string {
   const [file = '', heading] = path.split('#');
-  const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', file), 'utf8');
-  if (heading === undefined) return text;
-  const section = text.split(/^## /m).find((candidate) => candidate.startsWith(`${heading}\n`));
-  if (section === undefined) throw new Error(`${file} has no section "${heading}".`);
-  return section;
+  return heading === undefined ? pageOf(file) : sectionOf(file, heading);
 }
 
 export class InstallPage {
