@@ -9,7 +9,10 @@ import { anchorsOf, documents, filesIn, textOf } from './pages.ts';
 const commands = await loadAllCommands();
 
 const pages = documents.filter((document) => document.startsWith('docs/'));
-const taskPages = pages.filter((page) => /^docs\/(?:start|network|detect|alert|investigate|operate)\//.test(page));
+/** Users read these pages from top to bottom. The reference is looked up, and `develop` is for contributors. */
+const pagesToRead = pages.filter((page) => !/^docs\/(?:reference|develop)\//.test(page));
+/** Each of these pages is the only place for its subject, so it is not split. */
+const longPages = new Set(['docs/library/guide.md', 'docs/operate/limits.md', 'docs/operate/privacy.md']);
 
 /** Counts the words of prose and of examples. The lines of tables and other punctuation are no words. */
 function countWords(markdown: string): number {
@@ -21,10 +24,11 @@ describe('the length of the manual', () => {
     expect(countWords('## Two words\n\n| a | `b --c` |\n| - | - |\n\n- [a link](page.md)')).toBe(7);
   });
 
-  it('allows a page for a task at most 1,500 words', () => {
-    const tooLong = taskPages.filter((page) => countWords(textOf(page)) > 1_500);
-    expect(taskPages.length).toBeGreaterThan(20);
-    expect(tooLong, 'Split the page. Do not compress its sentences').toEqual([]);
+  it('allows a page to read at most 1,500 words', () => {
+    const tooLong = pagesToRead.filter((page) => !longPages.has(page) && countWords(textOf(page)) > 1_500);
+    expect(pagesToRead.length).toBeGreaterThan(20);
+    expect(pagesToRead).toEqual(expect.arrayContaining([...longPages]));
+    expect(tooLong, 'Say each fact once, or split the page. Do not compress its sentences').toEqual([]);
   });
 });
 
@@ -43,7 +47,7 @@ describe('the commands of the manual', () => {
   /** Compose's service `admin` runs `starling` with the arguments that it gets. A shell function only passes `"$@"` on. */
   const examplePattern =
     /^ {4}(?:(?:\$|sudo|npx|ssh \S+|.* exec .*) )?(?:starling|docker .* --rm(?: -T)? admin) (?!"\$@")(.+)/gm;
-  const examples = taskPages.flatMap((page) =>
+  const examples = pagesToRead.flatMap((page) =>
     Array.from(textOf(page).matchAll(examplePattern), ([, line = '']) => ({
       page,
       line: line.split(/ +[#<>|&]/)[0] ?? '',
