@@ -21,7 +21,7 @@ export function protocolLimitsPage(): string {
   return page(
     'Protocol limits',
     `A name ends with its unit; the other limits are counts. When a node drops data because of a counted limit, it logs that
-and raises \`starling_limits_reached_total\`. Section 11 of [the protocol](../PROTOCOL.md) says which limits all nodes must share.
+and raises \`starling_limits_reached_total\`. Section 11 of [the protocol](PROTOCOL.md) says which limits all nodes must share.
 
 ${table(['Limit', 'Value', 'Counted', 'Note'], rows)}`,
   );

@@ -37,7 +37,7 @@ const clauseTitles = new Map([
   ['12.7', 'Vectors of series'],
 ]);
 
-const introduction = `[The protocol](../spec/PROTOCOL.md) stores and relays these records without reading them. Both pages share one numbering
+const introduction = `[The protocol](PROTOCOL.md) stores and relays these records without reading them. Both pages share one numbering
 of clauses, which the code cites as \`PROTOCOL 4.8\`. Clause 4.5 has the kinds that the protocol reads itself, and 9.2
 explains volatile kinds. [Extending](../docs/develop/extending.md#the-room-for-records) explains priorities and
 shrinking. The number 53 is reserved, because stored bundles hold it.`;

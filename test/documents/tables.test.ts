@@ -25,7 +25,7 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/gaps.md', gapsPage],
   ['reference/messages.txt', messagesText],
   ['reference/http-api.md', httpApiPage],
-  ['reference/protocol-limits.md', protocolLimitsPage],
+  ['../spec/limits.md', protocolLimitsPage],
   ['../spec/records.md', recordsPage],
   ['monitoring/alerts.yaml', alertRules],
   ['../charts/starling/causes.yaml', chartCauses],
@@ -44,7 +44,7 @@ it.each(Object.entries(dashboards))('each panel of the dashboard %s has an id of
 });
 
 describe('docs/reference/alerts.md', () => {
-  const runbook = readFileSync(join(folder, 'alerts.md'), 'utf8');
+  const runbook = readFileSync(join(folder, 'reference', 'alerts.md'), 'utf8');
 
   it('has a section for every alert, in order', () => {
     const sections = [...runbook.matchAll(/^#+ (Starling\w+)$/gm)].map(([, name]) => name);
