@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { chosenHelm, findHelm, pathWithHelm } from '../../support/helm.mjs';
 import { isInstalled } from '../../support/installed.mjs';
+import { pageOf, sectionOf } from '../../support/manual-sections.ts';
 
 export const root = join(import.meta.dirname, '..', '..', '..');
 export const chart = join(root, 'charts', 'starling');
@@ -85,8 +86,8 @@ export function parseObjects(output: string): KubernetesObject[] {
 
 /** The `--set` options of the only command in the manual that contains this text. */
 export function documentedOptions(text: string): string[] {
-  const commands = ['start/kubernetes.md', 'operate/kubernetes-variants.md']
-    .flatMap((page) => readFileSync(join(root, 'docs', page), 'utf8').split('\n'))
+  const commands = [pageOf('start/kubernetes.md'), sectionOf('operate/kubernetes.md', 'Fit the chart to your cluster')]
+    .flatMap((markdown) => markdown.split('\n'))
     .filter((line) => /^ {4,}helm (?:install|upgrade) /.test(line) && line.includes(text));
   if (commands.length !== 1) throw new Error(`expected one command, found ${commands.length}: ${text}`);
   return [...(commands[0] as string).matchAll(/--set (\S+)/g)].flatMap(([, value = '']) => ['--set', value]);

@@ -12,7 +12,7 @@ import { buildImages } from './images.ts';
 const poll = { timeout: 180_000, interval: 2_000 };
 
 it('the page about Compose leads to a message, a policy, a second host and a clean removal', async () => {
-  const page = new InstallPage(['start/docker.md', 'alert/first-message.md#With Docker Compose'], {
+  const page = new InstallPage(['start/docker.md', 'monitor/notifications.md#With Docker Compose'], {
     'https://ntfy.sh': ntfyOrigin(hostAddress(1)),
     'sudo ': '',
   });

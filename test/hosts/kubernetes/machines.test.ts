@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding, MonitorNodesResponse } from '@starling/monitor/api';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { sectionOf } from '../../support/manual-sections.ts';
 import { type Chat, openChat } from './support/chat.ts';
-import { chart, helm, isReady, kubectl, podOnMachine, root, run } from './support/kubectl.ts';
+import { chart, helm, isReady, kubectl, podOnMachine, run } from './support/kubectl.ts';
 import { lane } from './support/lane.ts';
 import {
   apply,
@@ -306,7 +307,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
 
   it('the command in the manual deletes the keys from the machines after an uninstall', async () => {
     const folder = `/var/lib/starling/${namespace}/${release}`;
-    const manual = readFileSync(join(root, 'docs', 'start', 'kubernetes.md'), 'utf8');
+    const manual = sectionOf('start/kubernetes.md', 'Uninstall');
     const command = (/^ {4}(for machine in .*)$/m.exec(manual)?.[1] ?? 'false')
       .replaceAll(/kubectl (?:delete|debug)/g, `$& --namespace ${namespace}`)
       .replace('--image=busybox', '--image=localhost/busybox:1')

@@ -72,7 +72,7 @@ describe.runIf(skipReason === '' && hasPrograms)(`while a machine is dead${skipR
         rmSync(folder, { recursive: true });
       });
       const images = `${registryValues},image.node.tag=${currentVersion},image.ui.tag=${currentVersion}`;
-      const page = new InstallPage(['start/kubernetes.md', 'alert/first-message.md#On Kubernetes'], {
+      const page = new InstallPage(['start/kubernetes.md', 'monitor/notifications.md#On Kubernetes'], {
         'registry.example.com/team': `registry.invalid --set-string ${images}`,
         'https://ntfy.sh': ntfyOrigin(address),
         busybox: `${registry}/starling-node:${currentVersion} --custom ${folder}/root.json`,

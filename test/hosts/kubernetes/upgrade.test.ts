@@ -1,11 +1,12 @@
 /** Upgrades from the chart of the last release with identities in volumes, then a removal that leaves only what the manual lists. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { currentVersion, isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.ts';
 import { chosenHelm, findHelm } from '../../support/helm.mjs';
-import { chart, helm, kubectl, root } from './support/kubectl.ts';
+import { sectionOf } from '../../support/manual-sections.ts';
+import { chart, helm, kubectl } from './support/kubectl.ts';
 import {
   createNamespace,
   expectNoFailure,
@@ -136,7 +137,7 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
       return left.join() === [...secrets, ...volumes].sort().join() ? null : left.join();
     });
     expect(await policies()).not.toContain(namespace);
-    const page = readFileSync(join(root, 'docs', 'start', 'kubernetes.md'), 'utf8');
+    const page = sectionOf('start/kubernetes.md', 'Uninstall');
     for (const [, command = ''] of page.matchAll(/^ +kubectl (delete .+)$/gm))
       await kubectl(['--namespace', namespace, ...command.split(' ')]);
     await waitUntil('nothing is left', async () =>

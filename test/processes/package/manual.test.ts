@@ -18,7 +18,7 @@ const poll = { timeout: 120_000, interval: 2_000 };
 
 it.runIf(canRun)('the page about hosts leads to four hosts and a message', { timeout: 900_000 }, async () => {
   // The machines have dpkg, but none of the state of apt.
-  const page = new InstallPage(['start/hosts.md', 'start/hosts-without-ssh.md', 'alert/first-message.md#On hosts'], {
+  const page = new InstallPage(['start/hosts.md', 'monitor/notifications.md#On hosts'], {
     'https://ntfy.sh': 'http://laptop:9099',
     'sudo ': '',
     'apt install': 'dpkg -i',

@@ -1,12 +1,13 @@
 /** The service `shop/orders` of docs/library/guide.md. Only the image's name and the folder of the files are replaced. */
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { sectionOf } from '../../../support/manual-sections.ts';
 import { kubectl, list, type Pod, root, run } from './kubectl.ts';
 import { buildImage } from './machines.ts';
 
-const page = readFileSync(join(root, 'docs', 'library', 'guide.md'), 'utf8');
+const page = sectionOf('library/guide.md', 'Join the network from a pod');
 const [values = '', program = '', manifest = ''] = [...page.matchAll(/^```\w+\n([^]+?)^```/gm)].map(([, text]) => text);
 
 export const commands = page.replaceAll(/^```[^]+?^```/gm, '').match(/(?<=^ {4})\S.*/gm) ?? [];
