@@ -54,7 +54,7 @@ export const apiRoutes = {
   forgetNode: {
     method: 'POST',
     path: paths.forget(':id'),
-    summary: 'Dismiss a failed node that will not return',
+    summary: 'Forget a failed node that will not return',
     params: nodeParameter,
     query: {
       running: {

@@ -46,12 +46,12 @@ export class SettingsError extends Error {
 /** In the order of docs/reference/settings.md. */
 export const gatewaySettingDefinitions = {
   cluster: setting('CLUSTER', 'starling', readClusterName, 'Name of the network, as in the certificates of its nodes.'),
-  listen: setting('GATEWAY_LISTEN', '127.0.0.1:8080', readHostPort, 'The page and its API (HTTP).'),
+  listen: setting('GATEWAY_LISTEN', '127.0.0.1:8080', readHostPort, 'The web UI and its API (HTTP).'),
   metricsListen: setting('METRICS_LISTEN', '127.0.0.1:8081', readHostPort, '/metrics, /livez and /readyz (HTTP).'),
   targets: requiredSetting(
     'GATEWAY_TARGETS',
     readTargets,
-    'Nodes that the page can show, `name=https://host:port,...`; the first is the designated one, which is shown by default while it answers.',
+    'Nodes that the web UI can show, `name=https://host:port,...`; the first is the designated one, which is shown by default while it answers.',
   ),
   targetsFile: setting(
     'GATEWAY_TARGETS_FILE',
@@ -69,14 +69,14 @@ export const gatewaySettingDefinitions = {
     'GATEWAY_ALLOWED_HOSTS',
     '',
     readHosts,
-    'Host names under which browsers may open the page, separated by commas; `*.example.com` allows every name below example.com. IP addresses and `localhost` are always allowed.',
+    'Host names under which browsers may open the web UI, separated by commas; `*.example.com` allows every name below example.com. IP addresses and `localhost` are always allowed.',
   ),
   hint: {
     ...setting(
       'GATEWAY_HINT',
       null,
       readText(/^.{1,300}$/, 'one line of at most 300 characters'),
-      'A line that the page shows while nothing is wrong, from 40 s after the start of its node. Text between backticks appears as a command.',
+      'A line that the web UI shows while nothing is wrong, from 40 s after the start of its node. Text between backticks appears as a command.',
     ),
     isText: true,
   },
@@ -85,7 +85,7 @@ export const gatewaySettingDefinitions = {
       'GATEWAY_WARNING',
       null,
       readText(/^.{1,300}$/, 'one line of at most 300 characters'),
-      'A line that the page always shows, in place of `GATEWAY_HINT`.',
+      'A line that the web UI always shows, in place of `GATEWAY_HINT`.',
     ),
     isText: true,
   },

@@ -28,7 +28,7 @@ export const networkSettingDefinitions = {
     'CLUSTER',
     'starling',
     readClusterName,
-    'Name of the network, which every certificate contains. Nodes of another cluster are rejected.',
+    'Name of the network, which every certificate contains. Nodes of another network are rejected.',
   ),
   name: setting(
     'NAME',

@@ -43,7 +43,7 @@ export function verifyCommand(loadRecordKinds: () => Promise<RecordCheckInput['r
       trust: { value: 'path', help: 'the root certificates: a directory or a PEM file' },
       cluster: {
         value: 'name',
-        help: `the cluster that the node must belong to; with your own roots, ${localClusterName} by default`,
+        help: `the network that the node must belong to; with your own roots, ${localClusterName} by default`,
       },
       history: { help: 'also show its signed history of the last hour, even if the node is missing' },
       ...jsonFlag,

@@ -68,7 +68,7 @@ const settings = {
     settingNames.requests,
     'true',
     readBoolean,
-    'Counts the real requests of each site, from the metrics of the routers on this machine, and with `LOGS` from their access logs (docs/monitor/sites.md). Every member can read the counts, and the names of sites and backends.',
+    'Counts the real requests of each site, from the metrics of the reverse proxies on this machine, and with `LOGS` from their access logs (docs/monitor/sites.md). Every member can read the counts, and the names of sites and backends.',
   ),
   requestsCritical: setting(
     settingNames.requestsCritical,
@@ -80,7 +80,7 @@ const settings = {
     settingNames.requestsFrom,
     null,
     readNamedSources,
-    'Sources of counts that the node does not find by itself, separated by commas: `traefik=http://127.0.0.1:8082/metrics` for a router of this machine, or `shop.example=/srv/shop/access.log` for the log of a site or a check.',
+    'Sources of counts that the node does not find by itself, separated by commas: `traefik=http://127.0.0.1:8082/metrics` for a reverse proxy of this machine, or `shop.example=/srv/shop/access.log` for the log of a site or a check.',
   ),
 } as const;
 
