@@ -16,27 +16,56 @@ function table(header: string[], rows: string[][]): string {
   return [header, header.map(() => '---'), ...rows].map(line).join('\n');
 }
 
+interface Option {
+  readonly syntax: string;
+  readonly help: string;
+}
+
+function optionsOf(command: Command): Option[] {
+  return Object.entries(command.flags ?? {}).map(([name, flag]) => ({
+    syntax: flagSyntax(name, flag),
+    help: flag.default === undefined ? flag.help : `${flag.help}; \`${flag.default}\` by default`,
+  }));
+}
+
+const withSubcommands = (command: Command): Command[] => [
+  command,
+  ...(command.subcommands ?? []).flatMap(withSubcommands),
+];
+const keyOf = ({ syntax, help }: Option): string => `${syntax} ${help}`;
+const rowOf = ({ syntax, help }: Option): string[] => [`\`${syntax}\``, help];
+
+/** An option is common if ten commands have it with one meaning. Each option gets only its most frequent meaning. */
+function findCommonOptions(): Option[] {
+  const uses = Map.groupBy(commands.flatMap(withSubcommands).flatMap(optionsOf), keyOf);
+  const frequent = [...uses.values()].filter(({ length }) => length >= 10).sort((a, b) => b.length - a.length);
+  const meanings = Map.groupBy(frequent.flat(), ({ syntax }) => syntax);
+  return [...meanings.values()].flatMap((options) => options.slice(0, 1));
+}
+
+const commonOptions = findCommonOptions();
+const isCommon = (option: Option): boolean => commonOptions.some((common) => keyOf(common) === keyOf(option));
+
 function sectionsOf(command: Command, parent = 'starling'): string[] {
   const title = `${parent} ${command.name}`;
   const positionals = Object.entries(command.arguments ?? {}).map(([name, argument]) => ({
     syntax: argument.choices?.join('|') ?? argumentSyntax(name, argument),
     help: argument.help,
   }));
-  const flags = Object.entries(command.flags ?? {}).map(([name, flag]) => ({
-    syntax: flagSyntax(name, flag),
-    help: flag.default === undefined ? flag.help : `${flag.help}; \`${flag.default}\` by default`,
-  }));
-  const hasFlags = flags.length > 0 || command.forward !== undefined;
-  const usage = [title, ...positionals.map(({ syntax }) => syntax), ...(hasFlags ? ['[options]'] : [])].join(' ');
+  const options = optionsOf(command);
+  const ownOptions = options.filter((option) => !isCommon(option));
+  const usage = [
+    title,
+    ...positionals.map(({ syntax }) => syntax),
+    ...(ownOptions.length > 0 || command.forward !== undefined ? ['[options]'] : []),
+    ...options.filter(isCommon).map(({ syntax }) => `[${syntax.replace(/ <.*/, '')}]`),
+  ].join(' ');
   const examples = (command.examples ?? []).map((example) => `    starling ${example}`);
   return [
     `## ${title}`,
     `    ${usage}`,
     descriptionOf(command),
-    table(
-      ['Argument or option', 'Meaning'],
-      [...positionals, ...flags].map(({ syntax, help }) => [`\`${syntax}\``, help]),
-    ),
+    table(['Argument or option', 'Meaning'], [...positionals, ...ownOptions].map(rowOf)),
     examples.length === 0 ? '' : `For example:\n\n${examples.join('\n')}`,
     ...(command.subcommands ?? []).flatMap((subcommand) => sectionsOf(subcommand, title)),
   ];
@@ -52,6 +81,9 @@ function reference(): string {
       ['Command', 'Group', 'Purpose'],
       all.map(({ name, group, summary }) => [`[${name}](#starling-${name})`, group, summary]),
     ),
+    '## Common options',
+    'A command takes the common options that its usage line names.',
+    table(['Option', 'Meaning'], commonOptions.map(rowOf)),
     ...all.flatMap((command) => sectionsOf(command)),
     '## Exit codes',
     table(['Code', 'Meaning'], Object.entries(exitCodeMeanings)),

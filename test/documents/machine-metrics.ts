@@ -1,8 +1,8 @@
-/** Generates docs/reference/machine-metrics.md from the names in the collectors. */
+/** Generates the tables of docs/reference/metrics.md about machines from the names in the collectors. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { collectors } from '../../services/telemetry/src/measuring/telemetry.ts';
-import { code, page, table } from './markdown.ts';
+import { code, table } from './markdown.ts';
 
 const folder = join(import.meta.dirname, '..', '..', 'services', 'telemetry', 'src', 'measuring');
 
@@ -49,7 +49,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'starling.thread.count': 'Threads of the machine',
   'starling.open_file.count': 'Open files of the machine',
   'starling.kernel.limit.utilization':
-    'Used share of each [limit of the kernel](../detect/resources.md#limits-of-the-kernel)',
+    'Used share of each [limit of the kernel](../monitor/machines.md#limits-of-the-kernel)',
   'starling.kernel.limit.refusals':
     'Packets and entries that the kernel dropped because a table was full; published during a condition',
   'system.paging.utilization': 'Used share of the swap space',
@@ -100,30 +100,14 @@ export function machineMetricNames(): readonly string[] {
   return [...new Set(names)].sort();
 }
 
-export function machineMetricsPage(): string {
+export function machineMetricsTable(): string {
   const rows = machineMetricNames().map((name) => [code(name), meanings[name] ?? '']);
-  const collectorRows = [...collectors]
+  return table(['Metric', 'Meaning'], rows);
+}
+
+export function collectorsTable(): string {
+  const rows = [...collectors]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, speed, description }) => [code(name), speed === 'fast' ? 'each sample' : 'every tenth', description]);
-  return page(
-    'Metrics of machines',
-    `A node publishes CPU, memory, disk and network I/O and pressure with each sample, and the rest with every tenth. Names,
-units and attributes follow the [OpenTelemetry conventions](https://opentelemetry.io/docs/specs/semconv/system/); those
-with \`starling.\` are our own. They differ from version 1.44 of the conventions in this: it has no
-\`container.memory.utilization\` and no \`system.cpu.load_average.*\`; \`hw.temperature\` has no \`hw.id\` here, and
-\`process.cpu.time\` no \`cpu.mode\`; and each usage by state has one state.
-
-Counters start at zero with the node, so a restart of the node is an ordinary reset.
-[Prometheus](../network/prometheus.md#names-and-labels) gets translated names. [Some platforms](../operate/limits.md#platforms) have fewer metrics.
-
-## Collectors
-
-A collector that fails costs only its own values. \`STARLING_COLLECTORS_OFF\` names those that must not run.
-
-${table(['Collector', 'Runs with', 'Measures'], collectorRows)}
-
-## Metrics
-
-${table(['Metric', 'Meaning'], rows)}`,
-  );
+  return table(['Collector', 'Runs with', 'Measures'], rows);
 }

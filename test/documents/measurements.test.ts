@@ -1,4 +1,4 @@
-/** The generator of docs/reference/machine-metrics.md finds every metric, and has a meaning for it. */
+/** The generator of docs/reference/metrics.md finds every metric of a machine, and has a meaning for it. */
 import { expect, it } from 'vitest';
 import { telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.ts';
 import { machineMetricNames, meanings } from './machine-metrics.ts';

@@ -5,7 +5,6 @@ import { reportedLimits } from '../../services/gossip/src/limits.ts';
 import { findingsPage } from './findings.ts';
 import { gapsPage } from './gaps.ts';
 import { httpApiPage } from './http-api.ts';
-import { machineMetricsPage } from './machine-metrics.ts';
 import { messagesText } from './messages.ts';
 import { alertRules, chartCauses, dashboards } from './monitoring.ts';
 import { noMessagePage } from './no-message.ts';
@@ -18,7 +17,6 @@ const folder = join(import.meta.dirname, '..', '..', 'docs');
 it.each<[string, () => string | Promise<string>]>([
   ['reference/settings.md', settingsPage],
   ['reference/metrics.md', metricsPage],
-  ['reference/machine-metrics.md', machineMetricsPage],
   ['reference/rules.md', rulesPage],
   ['reference/findings.md', findingsPage],
   ['reference/no-message.md', noMessagePage],

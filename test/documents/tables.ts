@@ -24,7 +24,8 @@ import { addCheckMetrics } from '../../services/monitor/src/traffic/checks/repor
 import { addRequestMetrics } from '../../services/monitor/src/traffic/requests/series.ts';
 import { addNotificationMetrics } from '../../services/monitor/src/alerting/notifications/node.ts';
 import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.ts';
-import { code, page, table } from './markdown.ts';
+import { collectorsTable, machineMetricsTable } from './machine-metrics.ts';
+import { code, page, pageWithParts, table } from './markdown.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -57,38 +58,6 @@ function settingsTable(settings: readonly SettingRow[]): string {
     ['Variable', 'Flag', 'Default', 'Meaning'],
     settings.map(({ variable, flag, fallback, meaning }) => [code(variable), code(flag), defaultOf(fallback), meaning]),
   );
-}
-
-function portsTable(): string {
-  const ports = (program: string, settings: readonly SettingRow[], template: string) =>
-    settings
-      .filter(({ variable }) => variable.endsWith('LISTEN'))
-      .map(({ variable, fallback, meaning }) => [
-        program,
-        code(variable),
-        code(fallback ?? ''),
-        portInChart(template, variable),
-        meaning,
-      ]);
-  return table(
-    ['Program', 'Setting', 'Default', 'In the chart', 'Purpose'],
-    [...ports('node', nodeSettings, 'node/_pod.tpl'), ...ports('gateway', gatewaySettings, 'ui/deployment.yaml')],
-  );
-}
-
-/** Number, protocol and name of the container ports in a template of the chart. */
-function portInChart(template: string, variable: string): string {
-  const text = readFileSync(join(root, 'charts', 'starling', 'templates', template), 'utf8');
-  const names: Readonly<Record<string, string>> = {
-    STARLING_LISTEN: 'gossip',
-    STARLING_API_LISTEN: 'api',
-    STARLING_METRICS_LISTEN: 'metrics',
-    STARLING_GATEWAY_LISTEN: 'http',
-  };
-  const name = names[variable] ?? variable;
-  const ports = [...text.matchAll(new RegExp(`name: (${name}[a-z-]*), containerPort: (\\d+), protocol: (\\w+)`, 'g'))];
-  if (ports.length === 0) throw new Error(`${template} has no port ${name}`);
-  return ports.map(([, portName = '', number, protocol]) => `${number} ${protocol}, ${code(portName)}`).join('; ');
 }
 
 type Declared = MetricObjectWithValues<MetricValue<string>> & { readonly labelNames?: readonly string[] };
@@ -203,7 +172,6 @@ function exitCodesTable(): string {
   );
 }
 
-/** docs/reference/settings.md */
 const commonSettings = [
   'NOTIFY',
   'NOTIFY_HEARTBEAT',
@@ -222,65 +190,23 @@ const commonSettings = [
 ].map((name) => `STARLING_${name}`);
 
 export function settingsPage(): string {
-  return page(
-    'Settings',
-    `Every setting is an environment variable or a flag (\`--log-level debug\`); a flag wins. Quotes are rejected, and \`#\` begins no comment. At start, a program reports all
-errors at once, including unknown names, and logs the settings in effect. Durations are \`500ms\`, \`1s\`, \`15m\` or \`1h30m\`.
-
-## Common settings
-
-The installers set what a node needs. Most people change only these settings of a node.
-
-${settingsTable(commonSettings.flatMap((name) => nodeSettings.filter(({ variable }) => variable === name)))}
-
-## Node
-
-\`STARLING_TRUST_DIR\` is required. So is \`STARLING_CERTIFICATE_DIR\` with \`STARLING_CERTIFICATES=files\`, and
-\`STARLING_REQUEST_POD\`, \`STARLING_REQUEST_POD_UID\`, \`STARLING_REQUEST_NAMESPACE\` and \`STARLING_REQUEST_ISSUER\` with \`request\`.
-
-${settingsTable(nodeSettings.filter(({ variable }) => !commonSettings.includes(variable)))}
-
-## Gateway
-
-${settingsTable(gatewaySettings)}
-
-## Ports
-
-${portsTable()}
-
-## Exit codes
-
-Node:
-
-${exitCodesTable()}
-
-A node exits with 1 after a second signal, or when it did not stop within 25 s. The gateway uses 0, 69 and 78 as above, and 1
-for a bug. \`starling help\` lists those of the command line.`,
-  );
+  return pageWithParts('reference/settings.md', {
+    common: settingsTable(commonSettings.flatMap((name) => nodeSettings.filter(({ variable }) => variable === name))),
+    node: settingsTable(nodeSettings.filter(({ variable }) => !commonSettings.includes(variable))),
+    gateway: settingsTable(gatewaySettings),
+    exitCodes: exitCodesTable(),
+  });
 }
 
-/** docs/reference/metrics.md */
 export function metricsPage(): string {
-  return page(
-    'Metrics of the programs',
-    `[Metrics of machines](machine-metrics.md) lists what a node measures. The values of the labels \`reason\` and \`failure\` of \`starling_transport_...\` metrics may change between versions.
-
-## \`/metrics\` of a node
-
-${metricsTable(registries.node)}
-
-## \`/metrics/network\` of a node
-
-${networkTable()}
-
-## \`/metrics\` of the gateway
-
-${metricsTable(registries.gateway)}
-
-## Process and Node.js
-
-Node and gateway also export the default metrics of prom-client: ${runtimeList()}. The delays of the event loop, except \`nodejs_eventloop_lag_seconds\`, say how late timers have expired. A gateway runs a timer every 500 ms, and a node at least every 2.5 s while it has peers.`,
-  );
+  return pageWithParts('reference/metrics.md', {
+    machines: machineMetricsTable(),
+    collectors: collectorsTable(),
+    network: networkTable(),
+    node: metricsTable(registries.node),
+    gateway: metricsTable(registries.gateway),
+    runtime: runtimeList(),
+  });
 }
 
 /** docs/reference/rules.md */

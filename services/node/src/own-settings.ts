@@ -114,7 +114,7 @@ export const ownSettings = {
     'COLLECTORS_OFF',
     '',
     readCollectorNames,
-    'Names of collectors that must not run, separated by commas, such as `temperature` (docs/reference/machine-metrics.md).',
+    'Names of collectors that must not run, separated by commas, such as `temperature` (docs/reference/metrics.md).',
   ),
   hostRoot: setting(
     'HOST_ROOT',

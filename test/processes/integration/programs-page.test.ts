@@ -1,16 +1,17 @@
-/** The examples of docs/reference/programs.md run as they are written, against a real node and its gateway. */
+/** The examples of docs/reference/http-api.md run as they are written, against a real node and its gateway. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { noRules } from '../../support/cluster-process.ts';
 import { eventually } from '../../support/eventually.ts';
+import { sectionOf } from '../../support/manual-sections.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
 import { LocalNodes } from './local-nodes.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const page = readFileSync(join(root, 'docs', 'reference', 'programs.md'), 'utf8');
+const page = sectionOf('reference/http-api.md', 'Read the network from a program');
 const folder = mkdtempSync(join(tmpdir(), 'starling-programs-'));
 let nodes: LocalNodes | undefined;
 let follower: ChildProcess | undefined;

@@ -231,12 +231,12 @@ const table = {
     class: 'obstacle',
     text: 'the gossip has no room for these metrics',
     remedy:
-      "Give them fewer label values or buckets. A machine's own rules and `/metrics` still have them (docs/reference/application-metrics.md).",
+      "Give them fewer label values or buckets. A machine's own rules and `/metrics` still have them (docs/reference/metrics.md#the-snapshot).",
   },
   'no-snapshots': {
     class: 'obstacle',
     text: 'while a node of release 0.10.0 runs, `/metrics/network` of every node has only an excerpt of the custom metrics',
-    remedy: 'Upgrade or stop the named nodes (docs/reference/application-metrics.md).',
+    remedy: 'Upgrade or stop the named nodes.',
   },
   'app-metrics-label': {
     class: 'obstacle',

@@ -12,10 +12,7 @@ const describeTarget = ({ service, page }: Target): string =>
 
 describe('the label', () => {
   it('has the effect that each row of the manual states', () => {
-    const manual = readFileSync(
-      new URL('../../../../../docs/reference/application-metrics.md', import.meta.url),
-      'utf8',
-    );
+    const manual = readFileSync(new URL('../../../../../docs/reference/metrics.md', import.meta.url), 'utf8');
     const rows = [...manual.matchAll(/^\| (`starling\.metrics: .*?) +\| (.*?) +\| (.*?) +\|$/gm)];
     expect(rows).toHaveLength(6);
     for (const [, given = '', request = '', metrics = ''] of rows) {
