@@ -99,7 +99,7 @@ function storeOf(all: readonly MadeUpSeries[]): SeriesStore {
     );
     for (const series of wanted) {
       const values = timesMs.map((atMs) => (atMs < Date.now() - keptMs ? Number.NaN : series.valueAt(atMs)));
-      visit(series, { values, partial: new Map() }, 0);
+      visit(series, { values, partial: new Map(), measuredSeconds: new Float32Array(steps).fill(stepMs / 1_000) }, 0);
     }
     return Promise.resolve();
   };

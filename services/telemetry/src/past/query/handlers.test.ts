@@ -6,7 +6,7 @@ import { seriesHandlers } from './handlers.ts';
 import { OwnAnswers } from './own-answers.ts';
 import { encodeQuestion, encodeRefusal } from './payloads.ts';
 import { answerAboutEvents } from './own-events.ts';
-import { decodeEventsAnswer } from './event-payloads.ts';
+import { decodeEventsAnswer, type EventsAnswer } from './event-payloads.ts';
 import { rangeOf, readEventsQuery } from './request.ts';
 import { minuteMs, startMs, usage, VirtualStore, waits } from '../series.fixture.ts';
 
@@ -273,6 +273,25 @@ it('a quantile merges machines with different buckets, and weighs a late bucket 
     { name: 'a', values: [expect.closeTo(0.945, 2)] },
     { name: 'b', values: [3.55] },
   ]);
+});
+
+it.each([2, 40, 300])('the events of %d days ago include a short burst, and no outage of the node', async (days) => {
+  const machine = await new VirtualStore().start();
+  const minute = (): number => machine.monotonicMs / minuteMs;
+  const fast = (): SeriesReading[] => waits({ '0:1': 100 * minute() });
+  await machine.run(70, fast, minuteMs);
+  await machine.run(11, () => [...fast(), ...waits({ '4:8': 1_000 * (minute() - 71) })], minuteMs);
+  await machine.run(640, fast, minuteMs);
+  machine.wait(days * 86_400);
+  await machine.run(2, fast, minuteMs);
+  const to = new Date(startMs + 720 * minuteMs).toISOString();
+  const { store, wallMs } = machine;
+  const { question } = readEventsQuery({ ...p90, ...hour, to }, 1, wallMs);
+  const own = { store, series: [...store.series], unit: '', nowMs: wallMs };
+  const payload = await answerAboutEvents(question, { ...own, labelsOf: (one) => one.attributes });
+  const [line] = (decodeEventsAnswer(payload, question) as EventsAnswer).lines;
+  expect(line?.parts.get('0:1')?.[0]).toBeCloseTo(72_000, -3.5);
+  expect(line?.parts.get('4:8')?.[0]).toBeCloseTo(10_000, -3.5);
 });
 
 it('a step without events has no quantile and no share, also in CSV', async () => {

@@ -12,6 +12,9 @@ import { endOfRange, type TimeRange } from './query-time.ts';
 import type { SeriesStore, StoredSeries } from '../store/series-store.ts';
 import type { StepValues } from '../store/step-totals.ts';
 
+/** The first rate in a new file covers up to this time before the file began to measure. */
+const firstRateSeconds = 60;
+
 export interface OwnEvents {
   readonly store: SeriesStore;
   /** The rates that match the question. */
@@ -62,14 +65,19 @@ function elapsedMsOfSteps(range: TimeRange, nowMs: number): number[] {
   return Array.from({ length: steps }, (_, step) => Math.max(0, Math.min(stepMs, untilMs - fromMs - step * stepMs)));
 }
 
-/** A rate is the mean of the time in which its series existed, so a series that has begun within a step counts less. */
-function countEvents({ values, partial }: StepValues, stepsMs: readonly number[], wholeStepMs: number): Float64Array {
+/**
+ * A rate is the mean of the time in which its series existed, so a series that has begun within a step counts less. An outage
+ * of the node counts no events, or the lasting series would outweigh a short burst of failures.
+ */
+function countEvents(rates: StepValues, stepsMs: readonly number[], wholeStepMs: number): Float64Array {
+  const { values, partial, measuredSeconds } = rates;
   const counts = new Float64Array(values.length);
   for (let step = 0; step < values.length; step++) {
     const rate = values[step] as number;
     if (!(rate > 0)) continue;
     const until = (wholeSpan * (stepsMs[step] as number)) / wholeStepMs;
-    counts[step] = (rate * wholeStepMs * shareOf(partial.get(step) ?? whole, until)) / 1_000;
+    const coveredSeconds = (wholeStepMs * shareOf(partial.get(step) ?? whole, until)) / 1_000;
+    counts[step] = rate * Math.min(coveredSeconds, (measuredSeconds[step] as number) + firstRateSeconds);
   }
   return counts;
 }

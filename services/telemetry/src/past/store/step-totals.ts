@@ -28,6 +28,8 @@ export interface StepValues {
   readonly values: Float64Array;
   /** The coverage of each step that has a value, if the series existed for only a part of that step. */
   readonly partial: ReadonlyMap<number, Coverage>;
+  /** For how long the node measured in each step while the series existed. A coverage also includes an outage of the node. */
+  readonly measuredSeconds: Float32Array;
 }
 
 /** The steps in which a file begins within a range. The first row of a store also has the values of a short minute before it. */
@@ -136,16 +138,18 @@ export class StepTotals {
   valuesOf(index: number): StepValues {
     const values = new Float64Array(this.#measuredSeconds.length).fill(Number.NaN);
     const partial = new Map<number, Coverage>();
+    const measuredSeconds = new Float32Array(values.length);
     const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
     for (let step = 0, at = index; step < values.length; step++, at += this.#slots.length) {
       const weight = this.#weights[at] as number;
       if (weight === 0) continue;
       values[step] = (this.#totals[at] as number) / (this.#isMaximum ? 1 : weight);
+      measuredSeconds[step] = weight + (this.#unknownSeconds?.[at] ?? 0);
       const isThroughout = step !== firstStep && this.#existsThroughout(index, step);
       const coverage = isThroughout ? whole : this.#coverageOf(index, step, step === firstStep);
       if (!isWhole(coverage)) partial.set(step, coverage);
     }
-    return { values, partial };
+    return { values, partial, measuredSeconds };
   }
 
   #existsThroughout(index: number, step: number): boolean {
