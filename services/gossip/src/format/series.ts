@@ -12,6 +12,17 @@ export function unitOfName(name: string): string {
   return Object.hasOwn(unitsByWord, word) ? (unitsByWord[word] as string) : '1';
 }
 
+/** OpenTelemetry's exporter for JavaScript appends no unit. The earlier conventions use milliseconds, and the present seconds. */
+const unitsOfHistograms: readonly (readonly [name: RegExp, unit: string])[] = [
+  [/_(?:milliseconds|ms)$|^(?:http|rpc)_(?:server|client)_duration$/, 'ms'],
+  [/^(?:http_(?:server|client)_request|rpc_(?:server|client)_call)_duration$/, 's'],
+];
+
+/** Returns the unit of a histogram's observed values. */
+export function unitOfHistogram(name: string): string {
+  return unitsOfHistograms.find(([pattern]) => pattern.test(name))?.[1] ?? unitOfName(name);
+}
+
 /**
  * Returns how many of the first candidates a descriptor can contain, and the reason if that is not all of them.
  * @param describe returns the descriptor with the given candidates

@@ -210,7 +210,7 @@ function findRuleError(name: string, rule: Rule, written: WrittenChange): string
 }
 
 function convertThresholds(written: WrittenChange, original: Rule | undefined): { given: Change; doubts: string[] } {
-  const subject = { metric: written.metric ?? original?.metric ?? '', measure: written.measure ?? original?.measure };
+  const subject = { metric: '', ...original, ...written };
   const converted: Partial<Record<ThresholdField, number>> = {};
   const doubts: string[] = [];
   for (const key of thresholdFields) {

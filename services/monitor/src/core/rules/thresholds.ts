@@ -1,4 +1,5 @@
 /** Reads a threshold that is written with a unit, such as "25h" or "10GB", in the unit of the rule's metric. */
+import { unitOfHistogram } from '@starling/gossip/format';
 import { parseDuration, parseSize } from '@starling/runtime';
 import type { Rule } from './rules.ts';
 
@@ -33,7 +34,7 @@ const unitsPerSecond: Readonly<Record<string, number>> = {
 // oxlint-disable-next-line complexity
 export function readThreshold(
   text: string,
-  { metric, measure }: { readonly metric: string; readonly measure?: Rule['measure'] },
+  { metric, measure, quantile }: Pick<Rule, 'metric' | 'measure' | 'quantile'>,
 ): Threshold | null {
   const sign = text.startsWith('-') ? -1 : 1;
   const quantity = text.replace(/^-/, '');
@@ -42,7 +43,7 @@ export function readThreshold(
   const bytes = /[a-z]/i.test(quantity) ? parseSize(quantity.replace(/\/s$/, '')) : null;
   const isAge = measure === 'age';
   const isBytes = !isAge && bytesName.test(metric);
-  const timeScale = isAge ? 1 : unitsPerSecondOf(metric);
+  const timeScale = isAge ? 1 : unitsPerSecondOf(metric, quantile !== undefined);
   const isTime = !isBytes && (timeScale !== undefined || timeName.test(metric));
   const hasOtherUnit = !isAge && !isBytes && !isTime && otherUnitName.test(metric);
   const isAmbiguous = durationMs !== null && bytes !== null;
@@ -67,7 +68,8 @@ export function readThreshold(
  * Returns how many of a metric's time units make one second, judging by the metric's name: 1,000 for a name that ends
  * in `_ms`. Returns undefined if the unit is seconds or unknown.
  */
-function unitsPerSecondOf(metric: string): number | undefined {
+function unitsPerSecondOf(metric: string, isHistogram: boolean): number | undefined {
+  if (isHistogram && unitOfHistogram(metric) === 'ms') return 1e3;
   const lastWord = /[._]([a-z]+)(?:_total|_sum)?$/.exec(metric)?.[1] ?? '';
   return Object.hasOwn(unitsPerSecond, lastWord) ? unitsPerSecond[lastWord] : undefined;
 }

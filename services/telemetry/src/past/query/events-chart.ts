@@ -7,7 +7,7 @@ import {
   type SeriesMetricInfo,
   type SeriesResponse,
 } from '@starling/contract';
-import { isProgram, type NodeId } from '@starling/gossip';
+import { isProgram, type NodeId, unitOfHistogram } from '@starling/gossip';
 import {
   type ChartRequest,
   collect,
@@ -28,7 +28,7 @@ import { addUpEvents, restOfEvents } from './event-lines.ts';
 import { decodeEventsAnswer, type EventLine, type EventsAnswer, shareParts, stepsAfter } from './event-payloads.ts';
 import { incompleteSpansOf, maxSpans } from './incomplete.ts';
 import { hashOfName } from './lines.ts';
-import { titleOfMetric, unitOfHistogram } from './metric-traits.ts';
+import { titleOfMetric } from './metric-traits.ts';
 import { type EventsQuestion, histogramUnit } from './payloads.ts';
 import { cutRange, endOfRange, type TimeRange } from './query-time.ts';
 import { networkTimeMs } from './replicated-series.ts';

@@ -1,7 +1,7 @@
 /** Lists metrics with their labels, for the search: on one machine, and for the answers of many machines. */
 import { bucketLabel, bucketSuffix, groupBy, type ListedSeriesMetric, replicaNumberLabel } from '@starling/contract';
-import { limits } from '@starling/gossip';
-import { describeMetric, titleOfMetric, unitOfHistogram } from './metric-traits.ts';
+import { limits, unitOfHistogram } from '@starling/gossip';
+import { describeMetric, titleOfMetric } from './metric-traits.ts';
 import {
   encodeListAnswer,
   type ListAnswer,

@@ -1,6 +1,5 @@
 /** What follows from the name and the unit of a metric: its title, and how its series combine. */
 import { combinationOf, isMeaningUnknown, knownTitle, type SeriesMetricInfo } from '@starling/contract';
-import { unitOfName } from '@starling/gossip';
 
 export type Combination = 'sum' | 'mean';
 
@@ -27,11 +26,6 @@ const titles: ReadonlyMap<string, string> = new Map([
 
 export function titleOfMetric(name: string): string {
   return titles.get(name) ?? knownTitle(name, {})?.replace(/ +/g, ' ') ?? name;
-}
-
-/** Returns the unit of a histogram's observed values. Several histograms of OpenTelemetry observe milliseconds. */
-export function unitOfHistogram(name: string): string {
-  return name.endsWith('_milliseconds') ? 'ms' : unitOfName(name);
 }
 
 /** @param chosen the combination that the reader has asked for. Without it, a gauge of a user is averaged, and says so. */

@@ -8,6 +8,9 @@ const read = (rule: object, name = 'mine') => readRules(JSON.stringify({ [name]:
 it.each<[object, object]>([
   [durations, { quantile: 0.99, above: 0.5 }],
   [{ ...durations, metric: 'request_milliseconds' }, { above: 500 }],
+  [{ ...durations, metric: 'http_server_duration' }, { above: 500 }],
+  [{ ...durations, metric: 'http_server_request_duration' }, { above: 0.5 }],
+  [{ metric: 'http_server_duration', above: '500ms' }, { above: 0.5 }],
   [{ ...durations, sum: false }, { quantile: 0.99 }],
   [errors, { share: { status: ['5*'] }, above: 0.05 }],
   [
