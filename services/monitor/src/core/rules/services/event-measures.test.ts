@@ -29,3 +29,12 @@ it.each([
 ])('the p90 of %s', (_, counts, above, value) => {
   expect(measureQuantile(0.9, counts, { above })).toBe(value);
 });
+
+it('a quantile beyond the highest bound crosses a critical threshold that is not below this bound', () => {
+  expect(measureQuantile(0.9, buckets(0, 0, 10), { above: 1, critical: 2 })).toBe(Infinity);
+  expect(measureQuantile(0.9, buckets(0, 0, 10), { above: 1, critical: 1.5 })).toBe(2);
+});
+
+it('the events of a first bucket that is not positive lie at its bound', () => {
+  expect(measureQuantile(0.9, [{ lower: -Infinity, upper: -5, count: 10 }], { above: -10 })).toBe(-5);
+});

@@ -8,7 +8,7 @@ import type { Rule } from '../rule.ts';
 
 export const minOffendingEvents = 10;
 
-type Threshold = Pick<Rule, 'above' | 'below'>;
+type Threshold = Pick<Rule, 'above' | 'below' | 'critical'>;
 
 /** Returns undefined without events, and if too few events cross the threshold. */
 export function measureShare(matching: number, all: number, threshold: Threshold): number | undefined {
@@ -18,7 +18,7 @@ export function measureShare(matching: number, all: number, threshold: Threshold
 
 /**
  * Returns undefined without events, and if too few events cross the threshold. A quantile beyond the highest bound is infinite
- * if that bound does not decide the rule, since the rule could otherwise never fire.
+ * if that bound does not decide the rule, since the rule could otherwise never fire, or never become critical.
  */
 export function measureQuantile(
   quantile: number,
@@ -31,7 +31,7 @@ export function measureQuantile(
   const all = sumOf(buckets, () => 1);
   const isUnbounded = sumOf(buckets, ({ upper }) => Number(upper === Infinity)) > (1 - quantile) * all;
   const higher = sumOf(buckets, (bucket) => partAbove(limit, bucket));
-  const value = isUnbounded && estimate <= limit ? Infinity : estimate;
+  const value = isUnbounded && estimate <= Math.max(limit, threshold.critical ?? limit) ? Infinity : estimate;
   return ifSignificant(value, threshold.above === undefined ? all - higher : higher, threshold);
 }
 
@@ -49,5 +49,6 @@ function sumOf(buckets: readonly Bucket[], weightOf: (bucket: Bucket) => number)
 /** The events of a bucket spread evenly between its bounds, as in the estimate of a quantile. */
 function partAbove(limit: number, { lower, upper }: Bucket): number {
   if (upper === Infinity || limit <= lower) return 1;
-  return limit >= upper ? 0 : (upper - limit) / (upper - lower);
+  if (limit >= upper) return 0;
+  return lower === -Infinity ? 1 : (upper - limit) / (upper - lower);
 }
