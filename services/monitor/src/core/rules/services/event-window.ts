@@ -38,6 +38,11 @@ export class EventWindow {
     return this.#countedMs - this.#checkpoints[0].countedMs >= this.#lengthMs;
   }
 
+  /** The number of kinds that the window has counted since its beginning. */
+  get kindCount(): number {
+    return this.#totals.size;
+  }
+
   get counts(): Map<string, number> {
     const [{ totals: before }] = this.#checkpoints;
     return new Map(this.#totals.entries().map(([kind, total]) => [kind, total - (before.get(kind) ?? 0)]));

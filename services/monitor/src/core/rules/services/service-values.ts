@@ -2,7 +2,7 @@
  * Turns the series that one rule selects into one value for each service: a quantile, a share or a sum. The rule then compares
  * that value with its threshold, as it does with a gauge. Series without the label `service` belong to their machine.
  */
-import { metricId, type MetricDefinition, unitOfName } from '@starling/gossip';
+import { metricId, type MetricDefinition, unitOfHistogram } from '@starling/gossip';
 import { boundsOfBucket, bucketLabel } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature';
 import { Increase } from '@starling/telemetry/machine';
@@ -32,6 +32,8 @@ const handoverMs = 120_000;
 const changeMs = 30_000;
 /** In a longer window, the missing events of one change hardly lower the sum. */
 const maxGapEffectMs = 120_000;
+/** No store has more buckets. A program that keeps changing its bounds must not fill the memory. */
+const maxBuckets = 2_000;
 /** A reading with a reason keeps its condition, and raises no `no-data`. */
 const undecided = 'the service has too few values at present';
 
@@ -86,7 +88,9 @@ class ServiceValue {
   readonly #metric: MetricDefinition;
   readonly #isGauge: boolean;
   readonly #windowSeconds: number;
-  readonly #window: EventWindow;
+  #window: EventWindow;
+  /** True from the loss of a window with too many buckets until the next window is full. */
+  #hasOverflowed = false;
   readonly #parts = new Map<string, Part>();
   #lastValueAtMs = Number.NEGATIVE_INFINITY;
   /** Until this monotonic time, the sum may lack a part. */
@@ -112,14 +116,15 @@ class ServiceValue {
     const isIdle = readings.length === 0 && !this.#isGauge;
     const readAtMs = known.length > 0 ? newestMs : isIdle ? origin.reportedUntilMs : undefined;
     if (previous === undefined) this.#window.beginNoEarlierThan(readAtMs ?? nowMs);
-    if (previous?.readAtMs === undefined || readings.some(lacksEvents)) this.#partialUntilMs = nowMs + changeMs;
-    this.#parts.set(origin.id, {
+    const part: Part = {
       metrics: readings.length === 0 ? (previous?.metrics ?? []) : readings.map(({ metric }) => metric),
       counters: this.#isGauge ? new Map() : this.#count(rule, known, previous?.counters, nowMs),
       level: known.reduce((sum, { value = 0 }) => sum + value, 0),
       readAtMs,
       state: stateOf(readings, known.length > 0),
-    });
+    };
+    if (!continues(previous, part) || readings.some(lacksEvents)) this.#partialUntilMs = nowMs + changeMs;
+    this.#parts.set(origin.id, part);
   }
 
   /** Returns null once the service has ended. */
@@ -134,7 +139,8 @@ class ServiceValue {
       const endMs = this.#isGauge ? nowMs : (origin.reportedUntilMs ?? Math.min(...times));
       const level = parts.reduce((sum, part) => sum + part.level, 0);
       const value = this.#advance(rule, level, endMs, nowMs);
-      const reason = this.#lacksBuckets(rule) ? undefined : undecided;
+      this.#limitBuckets();
+      const reason = this.#hasOverflowed || this.#lacksBuckets(rule) ? undefined : undecided;
       return {
         ...about,
         value,
@@ -146,6 +152,13 @@ class ServiceValue {
     const isOver = nowMs - this.#lastValueAtMs > 1_000 * this.#windowSeconds + handoverMs;
     if (isOver && parts.every(({ state }) => state === 'gone')) return null;
     return { ...about, value: undefined, reason: parts.some(({ state }) => state === 'lost') ? undefined : undecided };
+  }
+
+  #limitBuckets(): void {
+    if (this.#window.kindCount > maxBuckets) {
+      this.#window = new EventWindow(this.#windowSeconds);
+      this.#hasOverflowed = true;
+    } else if (this.#window.isFull) this.#hasOverflowed = false;
   }
 
   /** Returns true if events have come, but no bucket has, as with a summary or with a histogram beyond a limit. */
@@ -197,6 +210,12 @@ class ServiceValue {
   }
 }
 
+/** Returns false if a part begins, ends or has no value. A replica may lack a gauge for good, as when only a leader has it. */
+function continues(previous: Part | undefined, part: Part): boolean {
+  if (previous?.state === 'gone' && part.state === 'gone') return true;
+  return previous?.readAtMs !== undefined && part.readAtMs !== undefined;
+}
+
 /** A series that no replica has at present is absent, and not unknown. */
 function lacksEvents({ value, reason, replica, isInterrupted = false }: Reading): boolean {
   return isInterrupted || (value === undefined && reason !== undefined && replica !== '');
@@ -208,7 +227,7 @@ function stateOf(readings: readonly Reading[], hasValue: boolean): Part['state']
 }
 
 function unitOf({ metric, quantile, share }: Rule, { type, unit }: MetricDefinition): string {
-  if (quantile !== undefined) return unitOfName(metric);
+  if (quantile !== undefined) return unitOfHistogram(metric);
   if (share !== undefined) return '1';
   return type === 'counter' ? `${unit}/s` : unit;
 }
