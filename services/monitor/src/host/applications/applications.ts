@@ -66,6 +66,7 @@ export class Applications {
           isInterrupted:
             this.#nowMs < application.interruptedUntilMs ||
             results.some(({ replica }) => replica.failingSinceMs !== null),
+          isLost: application.state === 'lost',
           atMs: roundMs,
         });
       }),

@@ -22,6 +22,8 @@ export interface BucketRound {
   readonly unread: readonly string[];
   /** True if the round lacks events, because a replica has started, has crashed or cannot be read. */
   readonly isInterrupted: boolean;
+  /** True if no replica has given values for longer than any deployment. */
+  readonly isLost?: boolean;
   /** The monotonic time for which the totals hold. */
   readonly atMs: number;
 }
@@ -105,11 +107,14 @@ export class Histograms {
     });
   }
 
-  /** Returns the series for the rules. */
+  /** Returns the series for the rules. A bucket that cannot be read is left out, or its rule would see an idle service. */
   readings(): RankedReading[] {
     return [...this.#services].flatMap(([name, service]) => {
+      const { isLost = false, unread } = service.lastRound;
       const sources = [applicationSource(name)];
-      return totalsOf(service, 'rules').map((total): RankedReading => ({ ...total, sources, rank: 'application' }));
+      return totalsOf(service, 'rules')
+        .filter(({ metric }) => !isLost && !unread.includes(metric.name))
+        .map((total): RankedReading => ({ ...total, sources, rank: 'application' }));
     });
   }
 
