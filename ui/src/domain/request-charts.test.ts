@@ -25,6 +25,13 @@ it('the errors come from the counter of responses if the histogram has no status
   ]);
 });
 
+it("Prometheus's client for Ruby has its statuses only in the counter", () => {
+  const counter = listed('http_server_requests_total', { code: ['200'] });
+  expect(drawn(listed('http_server_request_duration_seconds', { path: ['/'] }), counter)).toContain(
+    'Errors http_server_requests_total code=5*',
+  );
+});
+
 it('a status that is none of HTTP gives no chart of errors, which would always show zero', () => {
   expect(drawn(listed('http_request_duration_seconds', { status: ['ok', 'failed'] })).join()).not.toContain('Errors');
 });

@@ -19,8 +19,8 @@ interface Convention {
 
 /** The first histogram that a service has is drawn. docs/telemetry/web-ui.md lists these names. */
 const conventions: readonly Convention[] = [
-  // OpenTelemetry and ASP.NET Core. The exporter for JavaScript appends no unit.
-  { histogram: 'http_server_request_duration_seconds' },
+  // OpenTelemetry, ASP.NET Core, and Prometheus's client for Ruby. The exporter for JavaScript appends no unit.
+  { histogram: 'http_server_request_duration_seconds', counter: 'http_server_requests_total' },
   { histogram: 'http_server_request_duration' },
   { histogram: 'http_server_duration_milliseconds' },
   { histogram: 'http_server_duration' },
