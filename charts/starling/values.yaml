@@ -415,7 +415,7 @@ certificates:
     duration: 87600h
   # -- Common name of all certificates of nodes and web UI, for an issuer that needs one, such as Vault or Venafi
   commonName: ""
-  # -- Validity of a certificate of one pod (`request`, `files`), 1m to 8760h. Renewal is after two thirds, and cert-manager may then be down for a quarter of this time. A stolen key is valid for as long (SECURITY.md). Empty: 720h
+  # -- Validity of a certificate of one pod (`request`, `files`), 1m to 8760h. Renewal is after two thirds, and cert-manager may then be down for a quarter of this time. A stolen key is valid for as long (docs/operate/certificates.md). Empty: 720h
   duration: ""
   # -- Validity of a certificate in a Secret (`shared`, web UI, anchors of the roots), at least 1h. Renewal is after two thirds
   secretDuration: 720h

@@ -1,8 +1,8 @@
-/** The version, the releases and the stored files are the same in the sources and the manual. */
+/** The version and the stored files are the same in the sources and the manual. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { commits, currentVersion, lastRelease, root } from '../processes/compatibility/releases.ts';
+import { currentVersion, lastRelease, root } from '../processes/compatibility/releases.ts';
 import { declaredDataFiles } from '../processes/compatibility/stored-files.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -21,12 +21,6 @@ function tableBelow(heading: string): string[][] {
       .map((cell) => cell.trim().replaceAll('`', '')),
   );
 }
-
-it('the manual maps each version to the commit that the tests build', () => {
-  const [current, ...released] = tableBelow('Versions');
-  expect(current?.[0]).toBe(currentVersion);
-  expect(released.map(([version, commit]) => [version, commit])).toEqual(Object.entries(commits));
-});
 
 it('every workspace and the chart have the version of the package', () => {
   const { packages } = JSON.parse(read('package-lock.json')) as { packages: Record<string, { version?: string }> };

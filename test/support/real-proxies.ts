@@ -1,12 +1,13 @@
 /** nginx and Caddy in front of a gateway, as docs/operate/access.md configures them, with TLS and a password. */
 import { execFileSync, spawn } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../../services/cli/src/cluster/free-ports.ts';
 import { createTestAuthority } from './authority.ts';
 import { eventually } from './eventually.ts';
+import { sectionOf } from './manual-sections.ts';
 import { runOnExit } from './run-on-exit.ts';
 
 export const proxyLogin = { username: 'ops', password: 'correct-horse' } as const;
@@ -18,7 +19,7 @@ export interface RealProxy {
   stop(): Promise<void>;
 }
 
-const manual = readFileSync(join(import.meta.dirname, '../../docs/operate/access.md'), 'utf8');
+const manual = sectionOf('operate/access.md', 'Behind a reverse proxy');
 
 /** `edit` changes the configuration from the manual. */
 export async function startRealProxy(

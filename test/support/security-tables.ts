@@ -1,8 +1,7 @@
-/** The ports that the tables of SECURITY.md promise, and the ports that a running installation has opened. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The ports that the manual promises, and the ports that a running installation has opened. */
+import { sectionOf } from './manual-sections.ts';
 
-const policy = readFileSync(join(import.meta.dirname, '..', '..', 'SECURITY.md'), 'utf8');
+const page = 'operate/privacy.md';
 
 /**
  * Returns sorted lines such as `TCP 9741 loopback` and `UDP 9740 open` for the table below a heading. A cell may have a
@@ -10,9 +9,9 @@ const policy = readFileSync(join(import.meta.dirname, '..', '..', 'SECURITY.md')
  * @param program only the rows whose first cell begins with this word
  */
 export function promisedPorts(heading: string, { condition = '', program = '' } = {}): string[] {
-  const table = policy.split(/^#+ /m).find((section) => section.startsWith(`${heading}\n`)) ?? '';
+  const table = sectionOf(page, heading);
   const rows = [...table.matchAll(new RegExp(`^\\| ${program}[^|]*?(TCP and UDP|TCP) (\\d+) +\\|([^|]+)\\|`, 'gm'))];
-  if (rows.length === 0) throw new Error(`SECURITY.md has no ports below "${heading}"`);
+  if (rows.length === 0) throw new Error(`${page} has no ports below "${heading}"`);
   return rows
     .flatMap(([, protocols = '', port, cell = '']) => {
       const [usual = '', exception = ''] = cell.split(';');

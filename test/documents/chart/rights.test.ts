@@ -54,7 +54,7 @@ function rightsPage(): string {
 
 ${table(['Resource', 'Objects', 'Verbs', 'Removed or narrowed by'], rows)}
 
-\`rbac.limitToWorkloadNamespaces=true\` leaves these rights ([access](kubernetes-access.md#limit-the-rights-to-namespaces)):
+\`rbac.limitToWorkloadNamespaces=true\` leaves these rights ([access](../operate/privacy.md#limit-the-rights-to-namespaces)):
 
 ${table(['Resource', 'Objects', 'Verbs'], rightsWith(...limited))}
 

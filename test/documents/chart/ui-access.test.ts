@@ -15,7 +15,7 @@ describe.skipIf(helmSkipReason !== '')(`an installation${helmSkipReason}`, () =>
   it.each([
     ['Node', 'DaemonSet starling'],
     ['Web UI', 'Deployment starling-ui'],
-  ])('listens where SECURITY.md says: %s', (program, pod) => {
+  ])('listens where the manual says: %s', (program, pod) => {
     const ports = Object.entries(environmentWith(pod)).flatMap(([variable, address = '']) =>
       variable.endsWith('_LISTEN')
         ? `TCP ${address.split(':')[1]} ${address.startsWith('127.') ? 'loopback' : 'open'}`

@@ -33,7 +33,7 @@ async function readProcesses(engine: Engine): Promise<{ name: string; mebibytes:
   }));
 }
 
-it('a new host listens only where SECURITY.md says, and opens its gossip ports at its first invitation', async () => {
+it('a new host listens only where the manual says, and opens its gossip ports at its first invitation', async () => {
   const site = await Site.open(2);
   const engine = await Engine.start(site, 2);
   await buildImages(engine);

@@ -21,7 +21,7 @@ const chartPolicy = 'mutes: { shared-computer: { rule: [overloaded, cpu-busy, io
 describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSkipReason}`, () => {
   let outside: Outside;
   const replacements = { 'vps.example.com': hostAddress, 'ntfy:https://ntfy.sh/YOUR-TOPIC': chatReceiver };
-  const page = new InstallPage(['operate/outside.md'], replacements);
+  const page = new InstallPage(['operate/several-locations.md#Watch a cluster from outside'], replacements);
   const outage = { startMs: 0, earlierMessages: 0 };
   let watchedSinceMs = 0;
 

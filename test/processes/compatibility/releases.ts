@@ -8,7 +8,7 @@ export const root = join(import.meta.dirname, '..', '..', '..');
 export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string })
   .version;
 
-/** The commit of each release, newest first. docs/reference/stored-files.md has the same table. */
+/** The commit of each release, newest first. */
 export const commits = {
   '0.10.0': '024fd3f8',
   '0.9.0': '0ea8dc8e',

@@ -1,4 +1,4 @@
-/** Real programs, in network namespaces, open only the ports that the tables of SECURITY.md name. */
+/** Real programs, in network namespaces, open only the ports that docs/operate/privacy.md names. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ async function openMachine() {
   };
 }
 
-describe.runIf(canMakeNamespaces)('a new installation listens where SECURITY.md says', () => {
+describe.runIf(canMakeNamespaces)('a new installation listens where the manual says', () => {
   it('with Compose on a public address, before and after the first invitation', async () => {
     const { host, operator, start, ports } = await openMachine();
     await setUpHost(host, operator, readChoices({ STARLING_ADDRESS: '203.0.113.5' }), () => undefined, ['203.0.113.5']);

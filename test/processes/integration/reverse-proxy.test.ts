@@ -9,6 +9,7 @@ import { HostFolder } from '../../../services/cli/src/hosts/host-folder.ts';
 import { runInProcess } from '../../support/command-in-process.ts';
 import { eventually } from '../../support/eventually.ts';
 import { findProgram } from '../../support/installed.mjs';
+import { sectionOf } from '../../support/manual-sections.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
@@ -27,7 +28,7 @@ function startUntilTestEnds(program: string, args: readonly string[]): void {
 
 /** Returns a configuration of nginx around the `location` of the manual. */
 function nginxConfiguration(folder: string, proxyPort: number, gatewayPort: number): string {
-  const manual = readFileSync(join(root, 'docs', 'operate', 'access.md'), 'utf8');
+  const manual = sectionOf('operate/access.md', 'Behind a reverse proxy');
   const location = /location \/starling\/ \{[^}]*\}/.exec(manual)?.[0].replace(':8080', `:${gatewayPort}`);
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${folder};`);
   return `daemon off; master_process off; pid ${folder}/pid; events {}

@@ -1,4 +1,4 @@
-/** A seed sees the address of every node that joins through it, and must not keep these addresses (SECURITY.md). */
+/** A seed sees the address of every node that joins through it, and must not keep these addresses (spec/threat-model.md). */
 import type { Address } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { reachableStrings } from '../../support/reachable-strings.ts';
