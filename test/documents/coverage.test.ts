@@ -1,10 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
+import { sectionOf } from '../support/manual-sections.ts';
 
-it('the page on coverage names only findings that exist', () => {
-  const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'coverage.md'), 'utf8');
+it('the list of the usual Prometheus alerts names only findings that exist', () => {
+  const text = sectionOf('reference/findings.md', 'The usual Prometheus alerts');
   const names = [...text.matchAll(/`([a-z-]+)`/g)].map(([, name = '']) => name);
   expect(names.length).toBeGreaterThan(30);
   expect(names.filter((name) => !findingKinds.has(name))).toEqual([]);

@@ -1,7 +1,7 @@
 /** docs/reference/findings.md, from the table of causes. Alerts link to its headings. */
 import type { FindingKind, FaultClass } from '../../services/monitor/src/core/findings/finding-kind.ts';
 import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.ts';
-import { page } from './markdown.ts';
+import { pageWithParts } from './markdown.ts';
 
 const classTitles: Readonly<Record<FaultClass, string>> = {
   absence: 'Absent nodes',
@@ -17,16 +17,14 @@ export function findingsPage(): string {
     const entries = sorted.filter(([, cause]) => cause.class === name).map(([key, cause]) => entryOf(key, cause));
     return entries.length === 0 ? [] : [`## ${title}`, ...entries];
   });
-  const introduction = `Every finding has a cause. Use its name in \`starling silence --rule\`, in \`starling incidents --cause\`, and
-in Alertmanager routes (label \`cause\`). A rule of your own is a cause with the name of the rule.`;
-  return page('Findings', [introduction, ...sections].join('\n\n'));
+  return pageWithParts('reference/findings.md', { findings: sections.join('\n\n') });
 }
 
 function entryOf(name: string, { phrases, meaning, details, advice, rule, isDiagnosis }: FindingKind): string {
   const facts = [
     meaning,
     `The headline says "${phrases[0]}".`,
-    ...(rule === undefined ? [] : ['A [default rule](rules.md) of the same name reports it.']),
+    ...(rule === undefined ? [] : ['A [default rule](rules.md#default-rules) of the same name reports it.']),
     ...(isDiagnosis ? ['It replaces the other findings about the same subject.'] : []),
   ];
   const list = details === undefined ? [] : [details.map((detail) => `- ${detail}`).join('\n')];

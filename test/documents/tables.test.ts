@@ -3,11 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reportedLimits } from '../../services/gossip/src/limits.ts';
 import { findingsPage } from './findings.ts';
-import { gapsPage } from './gaps.ts';
 import { httpApiPage } from './http-api.ts';
 import { messagesText } from './messages.ts';
 import { alertRules, chartCauses, dashboards } from './monitoring.ts';
-import { noMessagePage } from './no-message.ts';
 import { protocolLimitsPage } from './protocol-limits.ts';
 import { recordsPage } from './record-kinds.ts';
 import { alerts, metricsPage, rulesPage, settingsPage } from './tables.ts';
@@ -19,8 +17,6 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/metrics.md', metricsPage],
   ['reference/rules.md', rulesPage],
   ['reference/findings.md', findingsPage],
-  ['reference/no-message.md', noMessagePage],
-  ['reference/gaps.md', gapsPage],
   ['reference/messages.txt', messagesText],
   ['reference/http-api.md', httpApiPage],
   ['../spec/limits.md', protocolLimitsPage],

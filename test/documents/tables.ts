@@ -25,7 +25,7 @@ import { addRequestMetrics } from '../../services/monitor/src/traffic/requests/s
 import { addNotificationMetrics } from '../../services/monitor/src/alerting/notifications/node.ts';
 import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.ts';
 import { collectorsTable, machineMetricsTable } from './machine-metrics.ts';
-import { code, page, pageWithParts, table } from './markdown.ts';
+import { code, pageWithParts, table } from './markdown.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -133,7 +133,7 @@ export const alerts: readonly Alert[] = (
 
 function conditionsTable(): string {
   return table(
-    ['Rule', 'Metric', 'Judged', 'Warning', 'Critical', 'Text'],
+    ['Rule', 'Metric', 'Evaluates', 'Warning', 'Critical', 'Text'],
     Object.entries(defaultRules as Rules).map(([name, rule]) => {
       const { metric, measure, above, below, critical, overSeconds = 0, text } = rule;
       const sign = above === undefined ? '<' : '>';
@@ -211,10 +211,5 @@ export function metricsPage(): string {
 
 /** docs/reference/rules.md */
 export function rulesPage(): string {
-  return page(
-    'Default rules',
-    `A node finds these problems on its machine. [Rules and the policy](../alert/rules.md) says how to change the rules. No node publishes the metrics \`starling.link.*\`: they name the values of single links, which only the [rules about links](../detect/links.md) evaluate.
-
-${conditionsTable()}`,
-  );
+  return pageWithParts('reference/rules.md', { defaults: conditionsTable() });
 }

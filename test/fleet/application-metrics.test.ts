@@ -1,15 +1,15 @@
 /** Follows two pages of the manual, from which this story takes its page of metrics, label, command and rule. */
-import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
+import { sectionOf } from '../support/manual-sections.ts';
 import { runCommand } from './rig/command-line.ts';
 import { RecordedEngine } from './rig/docker.ts';
 import type { Machine } from './rig/machine.ts';
 import { story } from './rig/story.ts';
 
-const manual = ['detect/custom-metrics.md', 'alert/own-numbers.md']
-  .map((path) => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8'))
-  .join('\n');
+const manual =
+  sectionOf('telemetry/own-numbers.md', 'Containers and pods') +
+  sectionOf('monitor/rules.md', 'Alert on your own numbers');
 const [page = '', compose = '', policy = ''] = Array.from(manual.matchAll(/^```\w+\n(.*?)^```/gms), ([, text]) => text);
 const command = /^ {4}starling (history .*)/m.exec(manual)?.[1]?.split(' ') ?? [];
 

@@ -32,15 +32,12 @@ const isPolicy = (object: unknown) => valueAt(object, 'metadata.name') === 'star
 const policyIn = (args: string[]) => String(valueAt(objects(args).find(isPolicy), 'data.policy'));
 
 const manual = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-  .filter((page) => /^(?:start|detect|alert|investigate|operate)\/.*\.md$/.test(page))
+  .filter((page) => /^(?:start|monitor|operate)\/.*\.md$/.test(page))
   .map((page) => readFileSync(join(root, 'docs', page), 'utf8'))
   .join('\n');
 const policiesOfManual = [...manual.matchAll(/^```yaml\n(.*?)^```/gms)]
   .map(([, example = '']) => example)
-  // Only the example of a secrets file has the field `hosts`.
-  .filter((example) => !example.includes(' hosts:'))
-  // Kubernetes objects, chart values and Compose files are no policies.
-  .filter((example) => !/^(?:apiVersion|networkPolicy|services):/.test(example));
+  .filter((example) => /^(?:rules|checks|jobs|routes|windows|mutes|missing|history):/m.test(example));
 const addressesOfManual = [
   ...manual.matchAll(/(?:--notify '?|STARLING_NOTIFY=|`(?=smtps?:\/\/\w|\w+:https?:\/\/))([^\s'`]+:\/\/[^\s'`]+)/g),
 ].map(([, address = '']) => address.replace('YOUR-TOPIC', 'starling-k3x9q7w2m5v8'));

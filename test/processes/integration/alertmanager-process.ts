@@ -1,11 +1,12 @@
 /** A real Alertmanager for one test. */
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.ts';
 import { eventually } from '../../support/eventually.ts';
+import { sectionOf } from '../../support/manual-sections.ts';
 import { runOnExit } from '../../support/run-on-exit.ts';
 
 const program = 'prometheus-alertmanager';
@@ -21,10 +22,7 @@ export interface Alertmanager {
 
 /** Returns the example of the manual, so that the real program must accept the example. */
 function configurationOfManual(): string {
-  const manual = readFileSync(
-    join(import.meta.dirname, '..', '..', '..', 'docs', 'monitor', 'notifications.md'),
-    'utf8',
-  );
+  const manual = sectionOf('reference/alerts.md', 'Alertmanager');
   return /^ {4}route:\n(?: {4}.*\n)+/m.exec(manual)?.[0] ?? '';
 }
 

@@ -15,7 +15,8 @@ const gap = object(
     machineCount: { type: 'integer' },
     reason: {
       type: 'string',
-      description: 'A name of docs/reference/gaps.md, the reason of a non-alerting finding, or the cause of a finding',
+      description:
+        'The name that `starling doctor` prints in brackets, such as `no-engine-access` (docs/operate/troubleshooting.md)',
     },
     text: { type: 'string', description: 'The reason in words, such as `ss is not installed`' },
     since: { type: ['string', 'null'], format: 'date-time', description: 'Start of the gap; null if unknown' },

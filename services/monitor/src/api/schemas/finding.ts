@@ -130,7 +130,7 @@ export const finding = object(
       type: 'array',
       items: { type: 'string' },
       description:
-        'With `isQuiet`, the names of the reasons, such as `stopped-on-request` (docs/reference/no-message.md). Later releases may add names; absent in an incident that release 0.6.0 or earlier has stored',
+        'With `isQuiet`, the names of the reasons, such as `stopped-on-request` (docs/monitor/silences.md). Later releases may add names; absent in an incident that release 0.6.0 or earlier has stored',
     },
     about: {
       type: 'string',

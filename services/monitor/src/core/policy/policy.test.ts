@@ -116,7 +116,7 @@ describe('the forms of a file', () => {
   });
 
   it('the example of the manual is valid, and raises no doubt', async () => {
-    for (const page of ['alert/rules', 'detect/services', 'detect/dependencies']) {
+    for (const page of ['monitor/rules', 'monitor/checks', 'monitor/machines']) {
       const manual = readFileSync(new URL(`../../../../../docs/${page}.md`, import.meta.url), 'utf8');
       const examples = [...manual.matchAll(/```yaml\n((?:#.*\n)*(?:rules|checks):[^`]*)```/g)];
       expect(examples.length).toBeGreaterThan(0);
