@@ -1,5 +1,5 @@
 /** A cluster on this machine: the processes of the nodes and the gateway, with a certificate for each. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { type CertificateAuthority, openAuthority } from '../authority/authority.ts';
@@ -59,6 +59,8 @@ const stopTimeoutMs = 5_000;
 /** Maximum number of nodes: the gateway has no more targets. */
 export const maxMembers = 128;
 export const gatewayName = 'gateway';
+/** The cluster writes a folder for a program of the user, such as the program in the README. */
+const ownProgramName = 'worker';
 
 export class LocalCluster {
   readonly options: ClusterOptions;
@@ -113,6 +115,7 @@ export class LocalCluster {
       const [gossip = 0, api = 0, metrics = 0] = ports.splice(0, 3);
       this.#ports.set(name, { gossip, api, metrics });
     }
+    await this.writeProgramFolder(ownProgramName, join(this.paths.state, ownProgramName));
     await this.options.scenario.start?.(this);
     for (const [index, name] of names.entries()) await (await this.#node(name, index)).start();
     this.#writeTargetsFile();
@@ -188,16 +191,32 @@ export class LocalCluster {
     return member;
   }
 
-  /** Issues the certificate of a member, and returns the folder of that certificate. */
-  async issueCertificate(name: string): Promise<string> {
-    const uri = `spiffe://${localClusterName}/leaf/${name}`;
-    return (await this.#authority.issueLeaf({ name, uri, days: leafDays })).directory;
+  /** Writes the folder with which a program joins this cluster through the library. */
+  async writeProgramFolder(name: string, folder: string): Promise<void> {
+    const [gossipPort = 0] = await freePorts(1);
+    const seeds = [...this.#ports.keys()].slice(0, seedsPerNode);
+    const settings = {
+      CLUSTER: localClusterName,
+      NAME: name,
+      LABELS: 'zone=zone-b',
+      LISTEN: `127.0.0.1:${gossipPort}`,
+      ADVERTISE: `127.0.0.1:${gossipPort}`,
+      SEEDS: seeds.map((seed) => this.#gossipAddressOf(seed)).join(','),
+      CERTIFICATE_DIR: await this.#issueCertificate(name),
+      TRUST_DIR: join(this.paths.certs, 'trust'),
+      ...(this.options.sampleInterval !== null && { SAMPLE_INTERVAL: this.options.sampleInterval }),
+    };
+    // The program would otherwise remember the nodes of an earlier cluster.
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+    const lines = Object.entries(settings).map(([setting, value]) => `STARLING_${setting}="${value}"\n`);
+    writeFileSync(join(folder, 'node.env'), lines.join(''));
   }
 
-  /** Returns the addresses of the first nodes, as in `STARLING_SEEDS`. */
-  firstSeeds(): string {
-    const names = [...this.#ports.keys()].slice(0, seedsPerNode);
-    return names.map((name) => this.#gossipAddressOf(name)).join(',');
+  /** Issues the certificate of a member, and returns the folder of that certificate. */
+  async #issueCertificate(name: string): Promise<string> {
+    const uri = `spiffe://${localClusterName}/leaf/${name}`;
+    return (await this.#authority.issueLeaf({ name, uri, days: leafDays })).directory;
   }
 
   async #addOne(): Promise<string> {
@@ -224,7 +243,7 @@ export class LocalCluster {
 
   async #node(name: string, index: number): Promise<ServiceProcess> {
     const ports = this.#ports.get(name) as Ports;
-    const directory = await this.issueCertificate(name);
+    const directory = await this.#issueCertificate(name);
     mkdirSync(this.paths.metricsOf(name), { recursive: true });
     // The node would otherwise report the nodes of an earlier cluster as missing.
     rmSync(join(this.paths.dataOf(name), 'nodes.json'), { force: true });

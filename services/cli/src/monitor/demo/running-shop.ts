@@ -1,9 +1,8 @@
 /** Starts the processes of the shop in a local cluster, with the policy that checks the shop, and the policy's editor. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.ts';
-import { type LocalCluster, localClusterName } from '../../cluster/local-cluster.ts';
+import type { LocalCluster } from '../../cluster/local-cluster.ts';
 import { fileEditor, serveEditor } from '../policy/editor.ts';
 import {
   environmentOf,
@@ -36,7 +35,8 @@ export class RunningShop {
     this.services = await planShop(nodes, port);
     writeFileSync(this.paths.policy, policyOf(this.services));
     await this.#startEditor();
-    const networkDir = await this.#writeNetworkFolder();
+    const networkDir = this.#cluster.paths.dataOf('shop');
+    await this.#cluster.writeProgramFolder('shop', networkDir);
     await Promise.all(
       this.services.map(async (service) => {
         rmSync(this.paths.faultOf(service.name), { force: true });
@@ -69,30 +69,6 @@ export class RunningShop {
       // A node follows no link on the way to a log.
       ...(service.name === 'shop' && { STARLING_REQUESTS_FROM: `shop=${realpathSync(this.paths.accessLog)}` }),
     };
-  }
-
-  /** Returns the folder with which the shop's proxy joins the network through the library. */
-  async #writeNetworkFolder(): Promise<string> {
-    const { options, paths } = this.#cluster;
-    const [gossipPort = 0] = await freePorts(1);
-    const folder = paths.dataOf('shop');
-    const settings = {
-      CLUSTER: localClusterName,
-      NAME: 'shop',
-      LABELS: 'zone=zone-b',
-      LISTEN: `127.0.0.1:${gossipPort}`,
-      ADVERTISE: `127.0.0.1:${gossipPort}`,
-      SEEDS: this.#cluster.firstSeeds(),
-      CERTIFICATE_DIR: await this.#cluster.issueCertificate('shop'),
-      TRUST_DIR: join(paths.certs, 'trust'),
-      ...(options.sampleInterval !== null && { SAMPLE_INTERVAL: options.sampleInterval }),
-    };
-    // The shop would otherwise remember the nodes of an earlier cluster.
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
-    const lines = Object.entries(settings).map(([name, value]) => `STARLING_${name}="${value}"\n`);
-    writeFileSync(join(folder, 'node.env'), lines.join(''));
-    return folder;
   }
 
   /** The socket lies in a temporary folder, since the path of a socket may have only about 100 characters. */
