@@ -16,15 +16,17 @@ import {
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
 
-const demoPages = ['docs/start/demo.md', 'docs/start/demo.md'];
+const tour = textOf('docs/start/demo.md');
+const [networkTour = '', shopTour = ''] = tour.split("## Break the demo's shop");
 
 /** The page about hosts begins with the commands that install two hosts. */
 const [hostsIntroduction = ''] = textOf('docs/start/hosts.md').split(/^## /m);
 
-it('the search finds commands in indented blocks, fenced blocks and sentences, and ignores findings', () => {
+it('the search finds commands in indented blocks, fenced blocks and sentences, and ignores outputs', () => {
   const markdown = [
     'Run `make all`, not `make`:',
-    '    web-1: missing\n    ls -l   # lists\n    echo "a\n        b"',
+    '```text\nweb-1 is missing\n```',
+    '    ls -l   # lists\n    echo "a\n        b"',
     '```sh\ncurl example.org\n```',
   ].join('\n\n');
   expect(commandsIn(markdown)).toEqual(['ls -l', 'echo "a b"', 'curl example.org', 'make all']);
@@ -33,7 +35,7 @@ it('the search finds commands in indented blocks, fenced blocks and sentences, a
 it('each command of the first pages has a test, and each tested command is on one of these pages', () => {
   const steps = [...demoWalkthrough, ...optionsWalkthrough, ...notificationWalkthrough, ...operatorWalkthrough];
   const inReadme = commandsIn(textOf('README.md'));
-  const commands = [...new Set([...inReadme, ...[...demoPages.map(textOf), hostsIntroduction].flatMap(commandsIn)])];
+  const commands = [...new Set([...inReadme, ...[tour, hostsIntroduction].flatMap(commandsIn)])];
   const readByTests = [...Object.values(clusterLines), composeLine].map(readmeLine);
   const tested = [...[...steps, ...commandsRunElsewhere].map(({ command }) => command), ...readByTests];
   expect(commands.sort(), 'Update test/support/readme-commands.ts').toEqual(tested.sort());
@@ -44,9 +46,13 @@ it.each(commandsRunElsewhere)('$file runs $command', ({ file, lines }) => {
   expect(lines.filter((line) => !source.includes(line))).toEqual([]);
 });
 
-it.each(demoPages)('the test plays the commands of %s in the order of that page', (page) => {
-  const inSecondTerminal = commandsIn(textOf(page)).filter((command) => command.startsWith('npx '));
+it.each([
+  ['network', networkTour],
+  ['shop', shopTour],
+])('the test plays the tour of the %s in the order of the page', (_, text) => {
+  const inSecondTerminal = commandsIn(text).filter((command) => command.startsWith('npx '));
   const played = demoWalkthrough.map(({ command }) => command).filter((command) => inSecondTerminal.includes(command));
+  expect(played).not.toEqual([]);
   expect(inSecondTerminal).toEqual(played);
 });
 

@@ -1,34 +1,32 @@
 /**
- * Assigns each command of README.md, of the demo's two pages and of the introduction of docs/start/hosts.md to a test.
+ * Assigns each command of README.md, of the demo's tour and of the introduction of docs/start/hosts.md to a test.
  * test/documents/readme.test.ts fails if a command is missing here, and test/processes/package/readme.test.ts runs the
  * walkthroughs.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sectionOf } from './manual-sections.ts';
 
-/** Matches an example of a finding, such as "web-1: port 443 has stopped listening", which is no command. */
-const findingPattern = /^(?:Also affected|[\w-]+(?: on [\w-]+ is down)?): /;
+const readme = readFileSync(join(import.meta.dirname, '..', '..', 'README.md'), 'utf8');
 
 /**
  * Returns every line of a code block, and every code span with arguments. A line that is indented further continues the
- * line before it. A program in JavaScript is no command.
+ * line before it. A program in JavaScript and an output, in a block of `text`, are no commands.
  */
 export function commandsIn(markdown: string): string[] {
-  const withoutPrograms = markdown.replaceAll(/^```js\n[^]*?^```$/gm, '');
-  const indented = withoutPrograms.replaceAll(/^```.*\n([^]*?)^```$/gm, (_, block: string) =>
+  const withoutOutputs = markdown.replaceAll(/^```(?:js|text)\n[^]*?^```$/gm, '');
+  const indented = withoutOutputs.replaceAll(/^```.*\n([^]*?)^```$/gm, (_, block: string) =>
     block.replaceAll(/^/gm, '    '),
   );
   const lines = [...indented.matchAll(/^ {4}(\S.*(?:\n {5,}\S.*)*)/gm)].map(([, line = '']) => line);
   const spans = [...indented.matchAll(/`([^`]+)`/g)].map(([, span = '']) => span).filter((span) => /\s/.test(span));
-  return [...lines, ...spans]
-    .map((command) => command.replaceAll(/\s+#.*/g, '').replaceAll(/\s+/g, ' '))
-    .filter((command) => !findingPattern.test(command));
+  return [...lines, ...spans].map((command) => command.replaceAll(/\s+#.*/g, '').replaceAll(/\s+/g, ' '));
 }
 
 export interface ReadmeStep {
   /** The command exactly as its page has it, without its comment. */
   readonly command: string;
-  /** What the command must print. A command that starts a cluster keeps running after it has printed this. */
+  /** What the command must print. A command that starts the demo or a program keeps running after it has printed this. */
   readonly output: RegExp;
   /** The expected exit code; by default 0. */
   readonly exitCode?: number;
@@ -40,8 +38,12 @@ export interface ReadmeStep {
 
 const findingsWith = (answer: RegExp): NonNullable<ReadmeStep['waitsFor']> => ({ path: '/v1/findings', answer });
 
+/** The README's program, which the step `node worker.mjs` runs. */
+export const readmeProgram = /^```js\n([^]+?)^```$/m.exec(readme)?.[1] ?? '';
+
 export const demoWalkthrough: readonly ReadmeStep[] = [
   { command: 'npm start', output: /Starting 10 nodes, each connected to 30 %[^]*Open http/ },
+  { command: 'node worker.mjs', output: /^$/ },
   { command: 'npx starling doctor', isRepeated: true, output: /^Watched: .*\nMessages: / },
   { command: 'npx starling demo hang database', output: /^database runs, but answers no request/ },
   { command: 'npx starling demo fail database', output: /^database answers with errors/ },
@@ -82,6 +84,12 @@ export const demoWalkthrough: readonly ReadmeStep[] = [
   { command: 'npx starling verify node-3', output: /^node-3 .*: verified\n/ },
   { command: 'npx starling forget node-7', output: /^Every node forgets node-7/ },
   { command: 'npx starling rules node-3', output: /filesystem-full/ },
+  {
+    // This step comes last, because the program's first minute passes during the other steps.
+    command: 'npx starling history --metric job_duration_seconds --quantile 0.99 --by service --since 5m',
+    isRepeated: true,
+    output: /^p99 of job_duration_seconds .*\n\nworker .* last step [\d.]+ m?s,/,
+  },
 ];
 
 export const optionsWalkthrough: readonly ReadmeStep[] = [
@@ -115,7 +123,6 @@ export const clusterLines = {
   install: /^helm install /,
   rollout: /^kubectl .*rollout status /,
   portForward: /^kubectl .*port-forward /,
-  watchMachines: /^helm upgrade .*values-machines\.yaml/,
 } as const;
 
 /** The line that test/hosts/compose/readme.test.ts reads from the README and runs on a Docker engine. */
@@ -123,10 +130,18 @@ export const composeLine = /docker compose up/;
 
 /** Returns the first command of the README that matches the pattern. */
 export function readmeLine(pattern: RegExp): string {
-  const readme = readFileSync(join(import.meta.dirname, '..', '..', 'README.md'), 'utf8');
   const line = commandsIn(readme).find((command) => pattern.test(command));
   if (line === undefined) throw new Error(`The README has no command that matches ${pattern}.`);
   return line;
+}
+
+/** Returns the line that replaces the README's five pods. Its page has made the README's namespace the default. */
+export function watchMachinesLine(): string {
+  const line = commandsIn(sectionOf('start/kubernetes.md', 'Watch the machines')).find((command) =>
+    /^helm upgrade .*values-machines\.yaml$/.test(command),
+  );
+  if (line === undefined) throw new Error('"Watch the machines" has no line with values-machines.yaml.');
+  return line.replace(' --reset-then-reuse-values', ' --namespace starling$&');
 }
 
 /** The commands that need a Kubernetes cluster, hosts or an installed package, each with the lines that run it. */
@@ -136,17 +151,6 @@ export const commandsRunElsewhere: readonly {
   readonly lines: readonly string[];
 }[] = [
   { command: 'npm test', file: '.ci/run', lines: ['exec npm test --silent -- --gate'] },
-  {
-    command:
-      'helm upgrade starling charts/starling --namespace starling --reset-then-reuse-values --set monitoring.enabled=true',
-    file: 'test/hosts/kubernetes/readme.test.ts',
-    lines: ["'--reset-then-reuse-values', '--set', 'monitoring.enabled=true'"],
-  },
-  {
-    command: 'k8s/install.sh',
-    file: 'test/documents/chart/publishing.test.ts',
-    lines: ["install([], { CONTEXT: 'kind-test'"],
-  },
   {
     command: 'k8s/install.sh registry.example.com/team',
     file: 'test/hosts/kubernetes/machines.test.ts',

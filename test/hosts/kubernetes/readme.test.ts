@@ -1,7 +1,7 @@
 /**
- * The README's own lines install five pods, open the web UI, and switch to the chart's defaults. Only the registry is
- * replaced. One more line lets Prometheus scrape that installation. The manual's line with `helm template` must give the same. Each test
- * continues where the previous test has ended.
+ * The README's own lines install five pods and open the web UI. Only the registry is replaced. The manual's lines then
+ * switch to the chart's defaults, and let Prometheus scrape that installation. The manual's line with `helm template`
+ * must give the same. Each test continues where the previous test has ended.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { currentVersion } from '../../processes/compatibility/releases.ts';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../../processes/ui/browser.ts';
 import { printed } from '../../support/printed-commands.ts';
-import { clusterLines, readmeLine } from '../../support/readme-commands.ts';
+import { clusterLines, readmeLine, watchMachinesLine } from '../../support/readme-commands.ts';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.ts';
 import { chart, helm, kubectl, root, run } from './support/kubectl.ts';
 import { apply, machinesSkipReason } from './support/machines.ts';
@@ -101,7 +101,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
   });
 
   it('switches to a web UI that shows every machine, and that no other pod reaches', async () => {
-    const notes = await paste(readmeLine(clusterLines.watchMachines));
+    const notes = await paste(watchMachinesLine());
     const lineOfNotes = (words: string): string => notes.split('\n').find((line) => line.includes(words)) ?? 'false';
     await paste(lineOfNotes('rollout status'));
     await paste(`NAMESPACE=${namespace} k8s/wait.sh`);

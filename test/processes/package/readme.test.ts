@@ -1,5 +1,5 @@
 /**
- * Plays docs/start/demo.md and docs/start/demo.md in a fresh clone, as a new user does. test/support/unusual-clone.sh
+ * Plays the README's program and docs/start/demo.md in a fresh clone, as a new user does. test/support/unusual-clone.sh
  * says what is unusual about that clone and its user. Only the port and the address of ntfy are replaced.
  */
 import { execFile, spawn } from 'node:child_process';
@@ -17,6 +17,7 @@ import {
   notificationWalkthrough,
   operatorWalkthrough,
   optionsWalkthrough,
+  readmeProgram,
   type ReadmeStep,
 } from '../../support/readme-commands.ts';
 import { runsEverything } from '../../support/repetitions.ts';
@@ -101,7 +102,7 @@ function repeatUntilShown({ command, output }: ReadmeStep): Promise<ReturnType<t
   return eventually(() => `${command} shows ${output}, but shows ${shown}`, runOnce, deadlineMs, 500);
 }
 
-/** Waits until `npm start` prints the expected text, or has ended without it. */
+/** Waits until a command that keeps running prints the expected text, or has ended without it. */
 async function waitForStart(shell: ReturnType<typeof startShell>, expected: RegExp): Promise<void> {
   let hasEnded = false;
   void shell.exitCode.then(() => (hasEnded = true));
@@ -131,7 +132,7 @@ async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
     const { command, output, exitCode = 0, waitsFor, isRepeated = false } = step;
     if (waitsFor !== undefined) await waitForAnswer(waitsFor.path, waitsFor.answer);
     const shell = isRepeated ? await repeatUntilShown(step) : startShell(command);
-    if (command.startsWith('npm start')) await waitForStart(shell, output);
+    if (/^(?:npm start|node )/.test(command)) await waitForStart(shell, output);
     else expect(await shell.exitCode, `${command}\n${shell.output()}`).toBe(exitCode);
     expect(shell.output(), command).toMatch(output);
     outputs.push(shell.output);
@@ -140,9 +141,10 @@ async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
 }
 
 it(
-  '`npm start` builds without a warning, and runs a demo whose faults the commands and the web UI show',
-  { timeout: startDeadlineMs + deadlineMs },
+  '`npm start` builds without a warning, and runs a demo that shows its faults and the p99 of a pasted program',
+  { timeout: startDeadlineMs + 2 * deadlineMs },
   async () => {
+    writeFileSync(join(clone, 'worker.mjs'), readmeProgram);
     const [terminal = ''] = await runSteps(demoWalkthrough);
     const [build] = terminal.split('Starting 10 nodes');
     expect(build).toContain('Building: done');

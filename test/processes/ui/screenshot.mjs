@@ -1,6 +1,6 @@
 /**
  * Makes the recording and the three pictures of the documents from a demo: `node test/processes/ui/screenshot.mjs`. It
- * needs ffmpeg, three minutes, and a calm machine, whose CPU usage the pictures show. Arguments go to `starling demo`.
+ * needs ffmpeg, two minutes, and a calm machine, whose CPU usage the pictures show. Arguments go to `starling demo`.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,15 +25,21 @@ const browser = await chromium.launch({ executablePath: findBrowser(), args: ['-
 const page = await browser.newPage({ deviceScaleFactor: 1.25 });
 page.setDefaultTimeout(120_000);
 const demo = spawn(process.execPath, [program, 'demo', '--port', '8161', ...process.argv.slice(2)], { env });
+let terminal = '';
+demo.stdout.on('data', (text) => (terminal += text));
 try {
-  for await (const text of demo.stdout.iterator({ destroyOnReturn: false }))
-    if (text.includes('The nodes are ready')) break;
+  await waitForText('Open http');
   await showNetwork();
+  await waitForText('The nodes are ready');
   await showIncident();
 } finally {
   demo.kill('SIGINT');
   await Promise.all([once(demo, 'exit'), browser.close()]);
   rmSync(folder, { recursive: true });
+}
+
+async function waitForText(text) {
+  while (!terminal.includes(text)) await once(demo.stdout, 'data');
 }
 
 /** Records the live graph while node-7 dies and node-11 joins. The start of the new node's process is left out. */
