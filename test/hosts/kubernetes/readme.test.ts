@@ -4,16 +4,15 @@
  * must give the same. Each test continues where the previous test has ended.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { NodesResponse, Session } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.ts';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../../processes/ui/browser.ts';
+import { sectionOf } from '../../support/manual-sections.ts';
 import { printed } from '../../support/printed-commands.ts';
 import { clusterLines, readmeLine, watchMachinesLine } from '../../support/readme-commands.ts';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.ts';
-import { chart, helm, kubectl, root, run } from './support/kubectl.ts';
+import { chart, helm, kubectl, run } from './support/kubectl.ts';
 import { apply, machinesSkipReason } from './support/machines.ts';
 import { portForward } from './support/port-forward.ts';
 import { machinesScrapedSince, monitoringSkipReason, rulesOf } from './support/prometheus.ts';
@@ -173,7 +172,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
 
 describe.runIf(isDisposable)(`the installation through helm template${skipReason}`, () => {
   const namespace = 'starling-rendered';
-  const page = readFileSync(join(root, 'docs', 'operate', 'kubernetes.md'), 'utf8');
+  const page = sectionOf('operate/kubernetes.md', 'Apply the objects yourself');
   const line = (/^ +(helm template .*)$/m.exec(page)?.[1] ?? 'false')
     .replace('--namespace starling', `--namespace ${namespace}`)
     .replace(/image\.registry=\S+/, `${registryValues},monitoring.enabled=${monitoringSkipReason === ''}`);
