@@ -108,7 +108,8 @@ export function fitName(name: string, place: string, width: number): string {
 
 /** Shortens a text such as `38.4 MiB · 0.9 s`, which loses its age first. The name of a program's metric takes the rest. */
 export function fitNote(note: string, ownMetric: string | undefined, width: number): string {
-  const value = note.length * letterWidths.note > width ? note.replace(/ · .*/, '') : note;
+  const whole = ownMetric === undefined ? note : `${ownMetric}: ${note}`;
+  const value = whole.length * letterWidths.note > width ? note.replace(/ · .*/, '') : note;
   if (ownMetric === undefined) return value;
   const spareLetters = Math.floor(width / letterWidths.note) - value.length - 2;
   return spareLetters < 3 ? value : `${cutMiddle(ownMetric, spareLetters)}: ${value}`;
