@@ -58,8 +58,8 @@ it('a member announces a departed job whose records it has had no room for', () 
 
 it('an announced run that no peer sends is one gap, and the member announces the run in turn', () => {
   const { rig, relay, askAsLatecomer, gaps } = setUp();
-  for (let round = 0; round < 2; round++) {
-    rig.receive(relay, { type: 'runs', runs: [{ ...run, ageMs: 0 }] });
+  for (const ageMs of [0, 12_000]) {
+    rig.receive(relay, { type: 'runs', runs: [{ ...run, ageMs }] });
     rig.advance(12_000);
   }
   expect(gaps()).toEqual([rig.key.id]);
@@ -83,4 +83,30 @@ it('a run from before the start of a member is no gap, and neither is the crash 
   rig.receive(relay, { type: 'runs', runs: [{ ...run, sequence: 1, ageMs: 0 }] });
   rig.advance(12_000);
   expect(gaps()).toEqual([]);
+});
+
+it('a wrong announcement does not hide the later batches of its run', () => {
+  const { rig, relay, gaps } = setUp();
+  for (const sequence of [1_000_000, run.sequence]) {
+    rig.receive(relay, { type: 'runs', runs: [{ ...run, sequence, ageMs: 0 }] });
+    rig.advance(12_000);
+  }
+  expect(gaps()).toEqual([rig.key.id, rig.key.id]);
+});
+
+it('a peer cannot put off a gap by repeating its announcement', () => {
+  const { rig, relay, gaps } = setUp();
+  for (let second = 0; second < 10; second++) {
+    rig.receive(relay, { type: 'runs', runs: [{ ...run, sequence: run.sequence + second, ageMs: 0 }] });
+    rig.advance(1_000);
+  }
+  expect(gaps()).toEqual([rig.key.id]);
+});
+
+it('a member asks a peer for many runs in one graft', () => {
+  const { rig, relay } = setUp();
+  const runs = Array.from({ length: 500 }, (_, index) => ({ ...run, incarnation: index + 1, ageMs: 0 }));
+  rig.receive(relay, { type: 'runs', runs });
+  rig.advance(limits.eventReorderMs);
+  expect(messagesOfType(rig, relay, 'graft').map(({ wanted }) => wanted.length)).toEqual([500]);
 });

@@ -31,6 +31,10 @@ interface MissingRun extends KnownRun {
   requests: number;
 }
 
+interface LostRun extends KnownRun {
+  readonly givenUpAtMs: number;
+}
+
 export class RunAnnouncements {
   readonly #context: Context;
   readonly #outbox: Outbox;
@@ -41,7 +45,7 @@ export class RunAnnouncements {
   /** By prefix and incarnation. */
   readonly #missing = new Map<string, MissingRun>();
   /** The announced runs that no peer has sent, by prefix and incarnation. This member announces them in turn. */
-  readonly #lost = new BoundedMap<string, KnownRun>(limits.maxMissing);
+  readonly #lost = new BoundedMap<string, LostRun>(limits.maxMissing);
 
   constructor(context: Context, outbox: Outbox, log: EventLog) {
     this.#context = context;
@@ -95,13 +99,15 @@ export class RunAnnouncements {
       const known = this.#missing.get(key);
       const others = known?.announcers.filter((other) => other !== peer) ?? [];
       const announcers = [peer, ...others].slice(0, limits.maxAnnouncers);
+      // A peer that repeats itself must not put off the gap.
+      const isRepeated = known?.announcers.includes(peer) === true && this.#lacks(known);
       const missing = {
         prefix: prefix.slice(),
         incarnation,
         sequence: Math.max(sequence, known?.sequence ?? 0),
         lastAtMs,
         announcers,
-        requests: 0,
+        requests: isRepeated ? known.requests : 0,
       };
       if (!this.#lacks(missing)) continue;
       if (known === undefined && this.#missing.size >= limits.maxMissing) return this.#reportOverflow();
@@ -121,19 +127,22 @@ export class RunAnnouncements {
   fetch(): void {
     const { nowMs, timers, slowdown, catchUpPhase } = this.#context;
     const lost: KnownRun[] = [];
+    const grafts = new Map<PeerConnection, BundleId[]>();
     for (const [key, missing] of catchUpPhase.isActive ? [] : this.#missing) {
       if (!this.#lacks(missing)) {
         this.#missing.delete(key);
       } else if (missing.requests < limits.maxEventRequests) {
-        this.#request(missing);
+        this.#request(missing, grafts);
       } else {
         const { prefix, incarnation, sequence, lastAtMs } = missing;
         const run = { prefix, incarnation, sequence, lastAtMs };
         this.#missing.delete(key);
-        this.#lost.set(key, run);
+        this.#lost.set(key, { ...run, givenUpAtMs: nowMs });
         lost.push(run);
       }
     }
+    for (const [peer, ids] of grafts)
+      for (const wanted of splitForMessages(ids)) this.#outbox.send(peer, { type: 'graft', wanted });
     this.#reportLost(lost);
     if (this.#missing.size > 0) timers.setNoLaterThan('fetch-runs', nowMs + 2 * slowdown.factor * limits.graftDelayMs);
   }
@@ -153,8 +162,8 @@ export class RunAnnouncements {
       this.#context.emit({ type: 'events-missed', origin });
   }
 
-  /** Asks the announcers in turn, or the other peers if the announcers are gone. */
-  #request(missing: MissingRun): void {
+  /** Adds the run to the graft for each announcer in turn, or for the other peers if the announcers are gone. */
+  #request(missing: MissingRun, grafts: Map<PeerConnection, BundleId[]>): void {
     const { peers, nowMs } = this.#context;
     const { prefix, incarnation, announcers } = missing;
     const connected = announcers.filter(({ phase }) => phase === 'connected');
@@ -171,7 +180,7 @@ export class RunAnnouncements {
     if (peer.catchUp !== null || (origin !== undefined && isTooBusyForRepair(origin, this.#context))) return;
     missing.requests += 1;
     const sequence = origin === undefined ? 0 : (this.#log.senderOf(origin.id)?.find(incarnation)?.lastSequence ?? 0);
-    this.#outbox.send(peer, { type: 'graft', wanted: [{ prefix, incarnation, sequence }] });
+    grafts.getOrInsert(peer, []).push({ prefix, incarnation, sequence });
   }
 
   #expectIfEarlier({ prefix, incarnation, lastAtMs }: MissingRun): void {
@@ -182,7 +191,10 @@ export class RunAnnouncements {
   #lacks(missing: MissingRun): boolean {
     const { origins, config } = this.#context;
     const { prefix, incarnation, sequence } = missing;
-    if ((this.#lost.get(keyOf(missing))?.sequence ?? 0) >= sequence) return false;
+    const lost = this.#lost.get(keyOf(missing));
+    // The sequence of a lost run may be invented, so its gap covers only the bundles from before that gap.
+    if (sequence === 0 || (lost !== undefined && sequence <= lost.sequence && missing.lastAtMs <= lost.givenUpAtMs))
+      return false;
     const sender = this.#log.findByPrefix(prefix);
     // The log drops a forgotten sender that has left without any event. A peer that has missed the farewell announces a crash.
     if (sender === undefined)
@@ -198,11 +210,20 @@ export class RunAnnouncements {
     const { capabilities, nowMs } = this.#context;
     if (!capabilities.peerHas(peer, protocolCapabilities.keepsEvents)) return;
     const runs = known
-      .map(({ lastAtMs, ...id }) => ({ ...id, ageMs: nowMs - lastAtMs }))
+      .map(({ prefix, incarnation, sequence, lastAtMs }) => ({
+        prefix,
+        incarnation,
+        sequence,
+        ageMs: nowMs - lastAtMs,
+      }))
       .filter(({ sequence, ageMs }) => sequence > 0 && ageMs <= limits.retentionMs);
-    for (let from = 0; from < runs.length; from += limits.maxRequestedOrigins)
-      this.#outbox.send(peer, { type: 'runs', runs: runs.slice(from, from + limits.maxRequestedOrigins) });
+    for (const part of splitForMessages(runs)) this.#outbox.send(peer, { type: 'runs', runs: part });
   }
+}
+
+function* splitForMessages<T>(entries: readonly T[]): Generator<T[]> {
+  for (let from = 0; from < entries.length; from += limits.maxRequestedOrigins)
+    yield entries.slice(from, from + limits.maxRequestedOrigins);
 }
 
 function keyOf({ prefix, incarnation }: Omit<BundleId, 'sequence'>): string {
