@@ -46,7 +46,7 @@ spec:
             summary: {{ .summary | quote }}
             description: {{ .description | trim | quote }}
             {{- with $rules.manualUrl }}
-            runbook_url: {{ printf "%s/%s" (trimSuffix "/" .) (default (printf "alerts.md#%s" (lower $alert.alert)) $alert.runbook) | quote }}
+            runbook_url: {{ printf "%s/%s" (trimSuffix "/" .) (default (printf "reference/alerts.md#%s" (lower $alert.alert)) $alert.runbook) | quote }}
             {{- end }}
         {{- end }}
 {{- end }}
