@@ -180,7 +180,9 @@ export class RunAnnouncements {
     if (peer.catchUp !== null || (origin !== undefined && isTooBusyForRepair(origin, this.#context))) return;
     missing.requests += 1;
     const sequence = origin === undefined ? 0 : (this.#log.senderOf(origin.id)?.find(incarnation)?.lastSequence ?? 0);
-    grafts.getOrInsert(peer, []).push({ prefix, incarnation, sequence });
+    const requested = grafts.get(peer) ?? [];
+    requested.push({ prefix, incarnation, sequence });
+    grafts.set(peer, requested);
   }
 
   #expectIfEarlier({ prefix, incarnation, lastAtMs }: MissingRun): void {
