@@ -159,7 +159,7 @@ export function refusedMessageVectors(): Plain {
     ['a branch with an unknown role', hex('14 05 00 00')],
     ['a branch with a LAN id of 9 bytes', hex(`14 01 00 09 ${'00'.repeat(9)}`)],
     ['runs without an age', hex(`16 ${prefix} 01 01`)],
-    ['a receipt of 257 bundles', hex(`18 01 ${'01'.repeat(257)}`)],
+    ['a receipt of 257 bundles', hex(`18 ${'01'.repeat(8)} 01 ${'01'.repeat(257)}`)],
   ];
   return refused.map(([name, bytes]) => ({ name, bytes }));
 }
