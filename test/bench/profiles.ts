@@ -22,7 +22,7 @@ export function profilerSettings(folder: string | undefined, name: string): Node
   };
 }
 
-/** Runs the work, profiles those of the processes that have the settings for it, and prints the top of each profile. */
+/** Runs the work, profiles each process that has profiling enabled, and prints the top of each profile. */
 export async function whileProfiling<Result>(pids: readonly number[], work: () => Promise<Result>): Promise<Result> {
   const profiled = pids.flatMap((pid) => {
     const file = /(?:^|\0)PROFILE_FILE=([^\0]+)/.exec(readProc(pid, 'environ'))?.[1];

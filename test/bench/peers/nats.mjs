@@ -11,7 +11,7 @@ const port = 4222;
 
 /** @type {import('./member.mjs').OpenMember} */
 export async function open({ host, earlier, folder, onMessage }) {
-  // The certificates are those of Starling's members.
+  // NATS uses the same certificates as Starling's members.
   const files = {
     certFile: join(folder, 'certificate/tls.crt'),
     keyFile: join(folder, 'certificate/tls.key'),

@@ -30,7 +30,7 @@ export const requests: readonly Request[] = Array.from({ length: 400 }, (_, inde
   seconds: (9 * ((index * 37) % 100) + 4) / 1_000,
 }));
 
-/** Every fifth checkout fails, and the durations are those of `requests`. With prom-client's buckets, their p95 is 0.943 s. */
+/** Every fifth checkout fails, and checkouts take as long as `requests`. With prom-client's buckets, the p95 is 0.943 s. */
 export const checkouts = { metric: 'checkout_duration_seconds', perSecond: 20, share: 0.2, p95: 0.943 } as const;
 
 /** The request says which status and duration the service reports, so the true numbers are known. */

@@ -41,7 +41,7 @@ export class LabelIndex {
     return this.#candidates.getOrInsertComputed(selectionKeyOf(rule), () => this.#findCandidates(rule));
   }
 
-  /** A share or a sum takes the count of a histogram only for want of a counter. */
+  /** A share or a sum uses a histogram's count only if no counter has the metric's name. */
   #findCandidates(rule: Rule): readonly Reading[] {
     const names = seriesNamesOf(rule);
     if (rule.quantile !== undefined) return names.flatMap((name) => this.candidates(name, rule.where));

@@ -198,7 +198,8 @@ class ServiceValue {
     // The mean of a gauge is the rate of its integral.
     if (this.#isGauge && nowMs > fromMs)
       window.add({ fromMs, toMs: nowMs, counts: new Map([['', (level * (nowMs - fromMs)) / 1_000]]) });
-    // A rule with `above` goes on counting, since a replica that keeps crashing must not blind it. Its window then has a gap.
+    // A rule with `above` keeps counting, so that a crash-looping replica cannot stop the rule from firing.
+    // The rule's window then has a gap.
     const gapMs = rule.above === undefined ? 0 : Math.min(1_000 * this.#windowSeconds, maxGapEffectMs);
     const isPartial = rule.sum === true && endMs < this.#partialUntilMs + gapMs;
     if (isPartial && rule.below !== undefined) window.skipUntil(endMs);
