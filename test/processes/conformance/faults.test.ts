@@ -1,5 +1,6 @@
 /** Connections over a faulty network, and with a peer whose process is killed or suspended. */
 import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { transportLimits } from '../../../services/network/src/transport/transport-limits.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -129,7 +130,10 @@ describe('a connection to a peer', () => {
       dial: ours.transport.address,
       certificates: credentialsOf(await authority.issue([leafUri()]), authority),
     });
-    await eventually('the process is connected', () => ours.listener.opened.length === 1 && reports.length >= 1);
+    // On a busy machine, the start of the process alone can outlast the deadline of `eventually`.
+    await once(child, 'message');
+    expect(reports[0]).toEqual({ opened: true });
+    await eventually('the process is connected', () => ours.listener.opened.length === 1);
     return { ours, child, reports };
   }
 

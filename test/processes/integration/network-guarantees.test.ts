@@ -1,5 +1,6 @@
 /** The guarantees that need many nodes: gossip, eventual consistency, partial visibility, independent services. */
 import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -287,6 +288,7 @@ describe('Guarantee 7: Services. Each runs without the others', () => {
     });
     try {
       other.send({ dial: end.transport.address, certificates: theirs });
+      await once(other, 'message');
       const opened = await eventually('the other program has dialled', () => end.listener.opened[0]);
       end.transport.send(opened.connection, 'stream', Buffer.from('hello'));
       const answer = await eventually('it sends the message back', () => end.listener.messages[0]);
