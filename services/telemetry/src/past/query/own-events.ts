@@ -1,7 +1,7 @@
 /** Answers a question about events from this node's store: how many fell into each bucket, or into each part of a share. */
 import { bucketLabel } from '@starling/contract';
 import { limits } from '@starling/gossip';
-import { shareOf, whole, wholeSpan } from './coverage.ts';
+import { shareOf, wholeSpan } from './coverage.ts';
 import { addUpEvents, EventTotals, restOfEvents } from './event-lines.ts';
 import { encodeEventsAnswer, type EventLine, type EventsAnswer, maxDoublings, shareParts } from './event-payloads.ts';
 import { lackingStepsOf } from './incomplete.ts';
@@ -75,9 +75,10 @@ function countEvents(rates: StepValues, stepsMs: readonly number[], wholeStepMs:
   for (let step = 0; step < values.length; step++) {
     const rate = values[step] as number;
     if (!(rate > 0)) continue;
-    const until = (wholeSpan * (stepsMs[step] as number)) / wholeStepMs;
-    const coveredSeconds = (wholeStepMs * shareOf(partial.get(step) ?? whole, until)) / 1_000;
-    counts[step] = rate * Math.min(coveredSeconds, (measuredSeconds[step] as number) + firstRateSeconds);
+    const elapsedMs = stepsMs[step] as number;
+    const coverage = partial.get(step);
+    const coveredMs = coverage ? wholeStepMs * shareOf(coverage, (wholeSpan * elapsedMs) / wholeStepMs) : elapsedMs;
+    counts[step] = rate * Math.min(coveredMs / 1_000, (measuredSeconds[step] as number) + firstRateSeconds);
   }
   return counts;
 }

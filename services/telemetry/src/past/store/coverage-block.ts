@@ -7,7 +7,7 @@
  * The series of one source begin and end together, so they share a coverage.
  */
 import { type Coverage, type CoveredSpan, shareOf } from '../query/coverage.ts';
-import { coverageBlockBytes, isIntact, seal, slotsPerFile, viewOf } from './layout.ts';
+import { coverageBlockBytes, isIntact, seal, slotsPerFile, u32At, viewOf } from './layout.ts';
 
 /** The coverages of the series that existed for only a part of a row, by slot. */
 export type PartialSlots = ReadonlyMap<number, Coverage>;
@@ -40,8 +40,8 @@ export function encodeCoverageBlock(sequence: number, partial: PartialSlots): Ui
 
 /** A block that is unused, damaged, or left over from an earlier row has no partial slots. */
 export function decodeCoverageBlock(block: Uint8Array, sequence: number): PartialSlots {
+  if (u32At(block, 4) !== sequence || !isIntact(block)) return noPartialSlots;
   const view = viewOf(block);
-  if (view.getUint32(4) !== sequence || !isIntact(block)) return noPartialSlots;
   const coverages: Coverage[] = [];
   for (let at = headerBytes + slotsPerFile; (block[at] ?? 0) > 0; at += 1 + spanBytes * (block[at] as number)) {
     const spanAt = (start: number): CoveredSpan => [view.getUint16(start), view.getUint16(start + 2)];

@@ -69,13 +69,18 @@ export interface RowHeader {
 
 export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
+/** A chart reads thousands of headers, for which views would take longer than the checksums. */
+export function u32At(bytes: Uint8Array, at: number): number {
+  return Buffer.prototype.readUInt32BE.call(bytes, at);
+}
+
 export function seal(block: Uint8Array): Uint8Array {
   viewOf(block).setUint32(0, crc32(block.subarray(4)));
   return block;
 }
 
 export function isIntact(block: Uint8Array): boolean {
-  return viewOf(block).getUint32(0) === crc32(block.subarray(4));
+  return u32At(block, 0) === crc32(block.subarray(4));
 }
 
 /** Returns true if the entry or the row at this offset has a checksum or a sequence. */
@@ -131,9 +136,8 @@ export function encodeRow(header: RowHeader, codesOf: (slot: number) => readonly
 
 /** Returns null for an unused or a damaged row. */
 export function decodeRowHeader(row: Uint8Array): RowHeader | null {
-  const view = viewOf(row);
-  const sequence = view.getUint32(4);
-  return sequence > 0 && isIntact(row) ? { sequence, interval: view.getUint32(8), seconds: view.getUint32(12) } : null;
+  const sequence = u32At(row, 4);
+  return sequence > 0 && isIntact(row) ? { sequence, interval: u32At(row, 8), seconds: u32At(row, 12) } : null;
 }
 
 export function meanCodeAt(row: Uint8Array, slot: number): number {

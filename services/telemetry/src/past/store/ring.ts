@@ -17,7 +17,7 @@ import type { Row } from './open-interval.ts';
 
 export type RowVisitor = (row: Row) => void;
 
-const rowsPerRead = 128;
+const rowsPerRead = 384;
 /** While the disk rejects writes, this many rows wait in memory. That is four hours of minutes. */
 const maxUnsavedRows = 240;
 
@@ -43,9 +43,13 @@ export class Ring {
     this.#intervals = new Uint32Array(tiers[level].rows);
   }
 
-  /** Visits all intact rows, and finds the place of the next row. The bytes of a row are valid only during the visit. */
-  load(visit: RowVisitor): Promise<void> {
-    return this.#scan(
+  /**
+   * Visits all intact rows, finds the place of the next row, and resolves to the newest row. The bytes of a visited row
+   * are valid only during the visit.
+   */
+  async load(visit: RowVisitor): Promise<Row | null> {
+    let newest: Row | null = null;
+    await this.#scan(
       () => true,
       (row, index) => {
         const { header } = row;
@@ -53,10 +57,12 @@ export class Ring {
         if (header.sequence > this.sequence) {
           this.sequence = header.sequence;
           this.#next = (index + 1) % this.#intervals.length;
+          newest = { ...row, bytes: row.bytes.slice() };
         }
         visit(row);
       },
     );
+    return newest;
   }
 
   has(interval: number): boolean {
@@ -97,20 +103,23 @@ export class Ring {
     const { sequence, stepMs } = this;
     const isInRange = (interval: number): boolean => interval * stepMs >= fromMs && interval * stepMs < toMs;
     return this.#scan(
-      (first) => this.#intervals.subarray(first, first + rowsPerRead).some(isInRange),
+      isInRange,
       (row) => row.header.sequence <= sequence && isInRange(row.header.interval) && visit(row),
     );
   }
 
-  async #scan(isWanted: (firstIndex: number) => boolean, visit: (row: Row, index: number) => unknown): Promise<void> {
+  async #scan(isWanted: (interval: number) => boolean, visit: (row: Row, index: number) => unknown): Promise<void> {
     const unsaved = new Map(this.#unsaved);
     const buffer = new Uint8Array(rowsPerRead * rowBytes);
     const blocks = new Uint8Array(rowsPerRead * coverageBlockBytes);
-    for (let first = 0; first < this.#intervals.length; first += rowsPerRead) {
-      if (!isWanted(first)) continue;
-      const count = Math.min(rowsPerRead, this.#intervals.length - first);
-      await this.#file.read(this.#position + first * rowBytes, buffer.subarray(0, count * rowBytes));
+    for (let start = 0; start < this.#intervals.length; start += rowsPerRead) {
+      const intervals = this.#intervals.subarray(start, start + rowsPerRead);
+      const skipped = intervals.findIndex(isWanted);
+      if (skipped === -1) continue;
+      const first = start + skipped;
+      const count = intervals.findLastIndex(isWanted) + 1 - skipped;
       const blocksPosition = this.#coveragesPosition + first * coverageBlockBytes;
+      await this.#file.read(this.#position + first * rowBytes, buffer.subarray(0, count * rowBytes));
       await this.#file.read(blocksPosition, blocks.subarray(0, count * coverageBlockBytes));
       for (let offset = 0; offset < count; offset++) {
         const row = unsaved.get(first + offset) ?? rowAt(buffer, blocks, offset);

@@ -90,18 +90,14 @@ export class SeriesFile {
   async #loadTier(level: 0 | 1 | 2, all: readonly SlotSeries[]): Promise<void> {
     const rolledUpTo = this.#tiers[level + 1]?.ring.sequence ?? Number.POSITIVE_INFINITY;
     const unrolled: Row[] = [];
-    let newestSequence = 0;
-    await this.#tiers[level].ring.load((row) => {
+    const newest = await this.#tiers[level].ring.load((row) => {
       const { bytes, header } = row;
       if (header.sequence > rolledUpTo) unrolled.push({ ...row, bytes: bytes.slice() });
-      if (level === 0 && header.sequence > newestSequence) {
-        newestSequence = header.sequence;
-        this.#noteOngoing(row);
-      }
       for (const series of all)
         if (header.sequence > series.lastSequence && hasValue(bytes, header, series))
           series.lastSequence = header.sequence;
     });
+    if (level === 0 && newest !== null) this.#noteOngoing(newest);
     unrolled.sort((a, b) => a.header.sequence - b.header.sequence);
     for (const row of unrolled) this.#rollUp(level, row);
   }

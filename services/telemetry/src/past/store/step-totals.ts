@@ -40,8 +40,8 @@ export interface Beginning {
 
 interface AddedRow extends MeasuredWindow {
   readonly sequence: number;
-  /** Has a 1 for each wanted series that existed in the row. */
-  readonly present: Uint8Array;
+  /** Has a 1 for each wanted series that did not exist in the row; null if all existed. */
+  absent: Uint8Array | null;
   readonly partial: PartialSlots;
 }
 
@@ -60,6 +60,8 @@ export class StepTotals {
   /** The weighted sums or the maxima. The values of one step lie side by side, as they do in a row. */
   readonly #totals: Float64Array;
   readonly #weights: Float32Array;
+  /** Has a 1 where a series lacks a row of the step, or a part of one. */
+  readonly #hasGap: Uint8Array;
   /** For how long each series existed without a value; null until there is such a time. */
   #unknownSeconds: Float32Array | null = null;
   /** The Unix time at which the measurements of the range begin. */
@@ -76,6 +78,7 @@ export class StepTotals {
     this.#isMaximum = statistic === 'max';
     this.#totals = new Float64Array(wanted.length * steps).fill(this.#isMaximum ? Number.NEGATIVE_INFINITY : 0);
     this.#weights = new Float32Array(wanted.length * steps);
+    this.#hasGap = new Uint8Array(wanted.length * steps);
     this.#measuredSeconds = new Float64Array(steps);
     this.#rows = Array.from({ length: steps }, () => []);
     this.#slots = Uint8Array.from(wanted, ({ slot }) => slot);
@@ -104,19 +107,30 @@ export class StepTotals {
     const rows = this.#rows[step];
     if (rows === undefined) return;
     this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds, firstCoveredMs(window, bytes, partial));
+    const { seconds, sequence } = header;
+    const row = { from: window.from, to: window.to, seconds, sequence, absent: null, partial };
+    rows.push(row);
+    if (window.from <= (rows.at(-2)?.from ?? 0)) rows.sort((a, b) => a.from - b.from || a.sequence - b.sequence);
+    this.#measuredSeconds[step] = (this.#measuredSeconds[step] as number) + seconds;
+    this.#addCells(bytes, row, step);
+  }
+
+  #addCells(bytes: Uint8Array, row: AddedRow, step: number): void {
+    const { sequence, partial } = row;
     const totals = this.#totals;
     const weights = this.#weights;
     const slots = this.#slots;
-    const present = new Uint8Array(slots.length);
-    rows.push({ ...window, seconds: header.seconds, sequence: header.sequence, present, partial });
-    if (window.from <= (rows.at(-2)?.from ?? 0)) rows.sort((a, b) => a.from - b.from || a.sequence - b.sequence);
-    this.#measuredSeconds[step] = (this.#measuredSeconds[step] as number) + header.seconds;
+    const hasPartialSlots = partial.size > 0;
     for (let i = 0, at = step * slots.length; i < slots.length; i++, at++) {
       const slot = slots[i] as number;
-      if (header.sequence < (this.#firstSequences[i] as number) || maximumCodeAt(bytes, slot) === missingCode) continue;
-      present[i] = 1;
-      const coverage = partial.size === 0 ? undefined : partial.get(slot);
-      const seconds = coverage ? coveredSecondsOf(header.seconds, window, shareOf(coverage)) : header.seconds;
+      if (sequence < (this.#firstSequences[i] as number) || maximumCodeAt(bytes, slot) === missingCode) {
+        (row.absent ??= new Uint8Array(slots.length))[i] = 1;
+        this.#hasGap[at] = 1;
+        continue;
+      }
+      const coverage = hasPartialSlots ? partial.get(slot) : undefined;
+      if (coverage !== undefined) this.#hasGap[at] = 1;
+      const seconds = coverage ? coveredSecondsOf(row.seconds, row, shareOf(coverage)) : row.seconds;
       const meanCode = meanCodeAt(bytes, slot);
       if (meanCode === missingCode) {
         this.#addUnknown(at, seconds);
@@ -145,24 +159,17 @@ export class StepTotals {
       if (weight === 0) continue;
       values[step] = (this.#totals[at] as number) / (this.#isMaximum ? 1 : weight);
       measuredSeconds[step] = weight + (this.#unknownSeconds?.[at] ?? 0);
-      const isThroughout = step !== firstStep && this.#existsThroughout(index, step);
-      const coverage = isThroughout ? whole : this.#coverageOf(index, step, step === firstStep);
+      if (step !== firstStep && this.#hasGap[at] === 0) continue;
+      const coverage = this.#coverageOf(index, step, step === firstStep);
       if (!isWhole(coverage)) partial.set(step, coverage);
     }
     return { values, partial, measuredSeconds };
   }
 
-  #existsThroughout(index: number, step: number): boolean {
-    const slot = this.#slots[index] as number;
-    for (const { present, partial } of this.#rows[step] ?? [])
-      if (present[index] === 0 || (partial.size > 0 && partial.has(slot))) return false;
-    return true;
-  }
-
   #coverageOf(index: number, step: number, isFirst: boolean): Coverage {
     const from = this.#range.fromMs + step * this.#range.stepMs;
-    const coverageIn = ({ present, partial }: AddedRow): Coverage | undefined =>
-      present[index] === 1 ? (partial.get(this.#slots[index] as number) ?? whole) : undefined;
+    const coverageIn = ({ absent, partial }: AddedRow): Coverage | undefined =>
+      absent?.[index] === 1 ? undefined : (partial.get(this.#slots[index] as number) ?? whole);
     return joinCoverages({ from, to: from + this.#range.stepMs }, this.#rows[step] ?? [], coverageIn, isFirst);
   }
 
