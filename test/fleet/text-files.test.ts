@@ -67,3 +67,46 @@ story(
     expect((await starling('doctor')).output).not.toContain('no room');
   },
 );
+
+const privateLines = [
+  'peer_lag{peer="10.0.0.5:5432"} 90',
+  'peer_lag{peer="10.0.0.6:5432"} 80',
+  'pool_size{dsn="postgres://shop:hunter2@db/orders"} 4',
+  '# TYPE mail_seconds histogram',
+  'mail_seconds_bucket{to="greta@example.com",le="1"} 2',
+  'mail_seconds_bucket{to="greta@example.com",le="+Inf"} 3',
+  'mail_seconds_count{to="greta@example.com"} 3',
+];
+
+story(
+  'no private part of a label of a text file leaves the node, and a rule still selects by the written label',
+  {
+    machines: hosts(2),
+    policy: { rules: { lag: { metric: 'peer_lag', where: { peer: '10.0.0.5:5432' }, above: 60, optional: true } } },
+  },
+  async ({ fleet, untilFindings }) => {
+    const host = fleet.machine('host-2');
+    host.files.write(`${textFileFolder}/own.prom`, `${privateLines.join('\n')}\n`);
+    const findings = await untilFindings([/peer_lag.* is 90/]);
+    await fleet.run('2m');
+
+    const peersOf = (page: string): string[] => page.match(/(?<=^peer_lag\{.*)peer=.*$/gm)?.sort() ?? [];
+    const page = await fleet.networkMetrics('host-1');
+    const peers = peersOf(page);
+    expect(peers).toEqual(Array(2).fill(expect.stringMatching(/^peer="ADDRESS:5432 \(\w{8}\)"\} [89]0$/)));
+    expect(page.match(/^mail_seconds_\w+\{.*to="\*{3} \(/gm)).toHaveLength(3);
+    const ownPage = await fleet.metrics('host-2');
+    expect(peersOf(ownPage)).toEqual(peers);
+    const nodes = await fleet.api('listNodes', { from: 'host-1' });
+    const chart = await fleet.api('getSeries', { from: 'host-1', query: { metric: 'peer_lag', by: 'peer' } });
+    expect(JSON.stringify(chart)).toContain('ADDRESS:5432');
+    expect(JSON.stringify([page, ownPage, nodes, chart, findings, fleet.takeTexts()])).not.toMatch(
+      /10\.0\.0\.[56]:5432|hunter2|greta/,
+    );
+
+    host.node.restart();
+    await fleet.run('2m');
+    expect(peersOf(await fleet.networkMetrics('host-1'))).toEqual(peers);
+    await untilFindings([/peer_lag.* is 90/]);
+  },
+);

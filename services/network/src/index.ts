@@ -10,6 +10,7 @@ export { type Clock, createRandom, systemClock, systemScheduler, timerDelays } f
 export { zlibCompression } from './driver/zlib-compression.ts';
 export { exitCodes, StartError, withListenErrors } from './errors.ts';
 export { type Identity, openIdentity } from './identity/identity.ts';
+export { type LabelMask, labelMaskOf } from './library/label-mask.ts';
 export { type Application, type MemberResources, readSeeds } from './local-member.ts';
 export { createMember, type Member } from './member.ts';
 export { watchRetirementRequest } from './members/retirement.ts';

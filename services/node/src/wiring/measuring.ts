@@ -14,6 +14,7 @@ import {
   watchTextFiles,
 } from '@starling/telemetry/machine';
 import { fromMultiple, isReplica, metricId, toMultiple } from '@starling/gossip';
+import { labelMaskOf } from '@starling/network';
 import type { Settings } from '../own-settings.ts';
 import type { NodeBase } from './base.ts';
 
@@ -38,6 +39,7 @@ const maxLoggedMetrics = 10;
 export function startMeasuring(
   {
     settings,
+    identity,
     log,
     version,
     clock,
@@ -61,7 +63,7 @@ export function startMeasuring(
     ask: mountHelper === null ? askWithoutHelper : askMountHelper(mountHelper),
     claimOf: settings.machine === null ? undefined : kubernetesApi?.volumeClaims(() => clock.now().monotonicMs),
   };
-  const collect = userMetricCollector(userMetrics, machine);
+  const collect = userMetricCollector(userMetrics, machine, labelMaskOf(identity));
   const snapshot = new MachineSnapshot({ collect, scheduler, onChanged: requestSnapshot });
   const readUserMetrics = snapshot.collect;
   const ofReplica = isReplica({ labels: labels() }) && { collectors: replicaCollectors };

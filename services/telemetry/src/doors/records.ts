@@ -1,6 +1,7 @@
 /** Declares records, stored states and series, and reads the state of a member. This door runs in a browser. */
 export { decodeStored, openState, type State, type StateDeclaration, stored } from '../feature/state.ts';
 export { ignoredOptionMetric, jobMetrics, openRunMetric } from '../measuring/job-metrics.ts';
+export { type MaskedLabels, writtenLabels, writtenLabelsOf } from '../measuring/masked-labels.ts';
 export { ephemeralKind, mayVanish } from '../members/ephemeral/record.ts';
 export { findNode, isPresent } from '../members/find-node.ts';
 export { describeRefusal, foreignRootRefusal, withoutPeerText } from '../members/refusals.ts';

@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { labelMaskOf } from '@starling/network';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.ts';
 import { userMetricCollector, type UserMetricSources } from './user-metrics.ts';
@@ -11,6 +12,7 @@ import { readExporter } from './user-sources.ts';
 let machine: Machine;
 let lines: string[];
 const servers: Server[] = [];
+const mask = labelMaskOf({ sign: () => new Uint8Array(64) });
 
 beforeEach(() => {
   machine = new Machine();
@@ -24,7 +26,7 @@ afterEach(() => {
 /** A reading waits for each source until its deadline. */
 function open(sources: Partial<UserMetricSources> = { directory: machine.root }, deadlineMs = 60_000) {
   const write = (line: string) => lines.push(line);
-  const read = userMetricCollector({ directory: null, exporters: [], selected: [], ...sources }, readerAt(), {
+  const read = userMetricCollector({ directory: null, exporters: [], selected: [], ...sources }, readerAt(), mask, {
     waitMs: 2 * deadlineMs,
     deadlineMs,
   });
@@ -290,7 +292,7 @@ describe('the budget of series', () => {
     const reader = readerAt();
     const openFile = vi.spyOn(reader.host, 'openFile');
     const limits = { waitMs: 60_000, deadlineMs: 60_000 };
-    const collect = userMetricCollector({ directory: machine.root, exporters: [], selected: [] }, reader, limits);
+    const collect = userMetricCollector({ directory: machine.root, exporters: [], selected: [] }, reader, mask, limits);
     const { measurements, reports } = await collect(new AbortController().signal);
     expect(measurements[0]).toMatchObject({ metric: { name: 'starling_job_exit_code' }, value: 1 });
     expect(openFile).toHaveBeenCalledTimes(3);
@@ -445,6 +447,14 @@ describe('exporters', () => {
     expect(await exporters.values()).toEqual({ [`up{instance="${second.slice('http://'.length)}"}`]: 1 });
     const labelled = (await exporters.readSlow()).find(({ metric }) => metric.name === 'up');
     expect(labelled?.formerAttributes).toEqual({});
+  });
+
+  it('have masked labels, and continue the series that were stored with the written labels', async () => {
+    const url = await startExporter((_, response) => response.end('up{dsn="postgres://shop:hunter2@db"} 1\n'));
+    const readings = await open({ exporters: [url], selected: ['up'] }).readSlow();
+    const up = readings.find(({ rank }) => rank === 'user');
+    expect(up?.metric.attributes['dsn']).toMatch(/^postgres:\/\/\*{3}@db \(\w{8}\)$/);
+    expect(up?.formerAttributes).toEqual({ dsn: 'postgres://shop:hunter2@db' });
   });
 
   it('keep their own label "instance"', async () => {

@@ -13,6 +13,8 @@ import {
   unitOfName,
   reservedName,
 } from '@starling/gossip';
+import type { LabelMask } from '@starling/network';
+import { maskLabels } from './masked-labels.ts';
 import { NewCounters } from './new-counters.ts';
 import type { PrometheusSeries } from './prometheus-text.ts';
 import { counter, gauge, type Measurement, type OriginalSeries, type Rank, rounding } from './reading.ts';
@@ -51,6 +53,7 @@ const budgetText = `all files and exporters together may have ${formatCount(whol
 const lookbackMs = 5 * 60_000;
 /** `starling job` names its files so. */
 const jobFilePrefix = 'starling-job-';
+const jobMetricPrefix = 'starling_job_';
 /** A file that hangs holds one of the four threads of Node.js. */
 const maxWaitingFiles = 2;
 /** Each file that loses metrics is parsed in vain, and is a failure of its own. So many of these files spend the budget. */
@@ -90,6 +93,7 @@ type SourceReader = (budget: Budget, closing: AbortSignal) => Promise<readonly S
 /** The state of one round of reading. */
 interface Round {
   readonly wallMs: number;
+  readonly mask: LabelMask;
   /** The name of the source of each series so far. */
   readonly owners: Map<string, string>;
   /** The number of series that were read, and of the series that failed sources keep from earlier rounds. */
@@ -103,6 +107,7 @@ interface Round {
 export function userMetricCollector(
   { directory, exporters, selected }: UserMetricSources,
   machine: Files,
+  mask: LabelMask,
   limits: TimeLimits = sourceLimits,
 ): (closing: AbortSignal) => Promise<UserMetrics> {
   const selection = new ScrapeSelection(selected);
@@ -118,7 +123,8 @@ export function userMetricCollector(
     const budget = new Budget();
     const sources: Source[] = [];
     for (const read of readers) sources.push(...(await read(budget, closing)));
-    const round: Round = { wallMs: machine.clock.now().wallMs, owners: new Map(), counts: { read: 0, kept: 0 } };
+    const { wallMs } = machine.clock.now();
+    const round: Round = { wallMs, mask, owners: new Map(), counts: { read: 0, kept: 0 } };
     const current = new Map<string, Series>();
     const reports: SourceReport[] = [];
     for (const source of sources) {
@@ -276,7 +282,7 @@ function readSeries(
   source: Source,
   text: MetricsText,
   previous: Series,
-  { wallMs, owners, counts }: Round,
+  { wallMs, mask, owners, counts }: Round,
 ): { readonly series: Map<string, Measurement>; readonly error?: string | undefined } {
   const { kind, name, parent } = source;
   const series = new Map<string, Measurement>();
@@ -284,7 +290,7 @@ function readSeries(
   const cut = new Set([...text.cut, ...familiesWithoutDate(text)]);
   let firstError: string | undefined;
   for (const given of newestSamplesOf(text)) {
-    const { one, formerAttributes } = labelByExporter(given, source);
+    const { one, formerAttributes } = labelSeries(given, source, mask);
     const id = idOf(one);
     const original = withTimestampMs(one, text.timestampUnitMs);
     const error = errorOfSeries(original, owners.get(id), name);
@@ -374,14 +380,22 @@ function redefineMetric(series: PrometheusSeries, previous: MetricDefinition | u
   return previous?.exponent === exponent && previous.type === series.type ? previous : defineMetric(series, exponent);
 }
 
+type LabelledSeries = { readonly one: PrometheusSeries } & Pick<Measurement, 'formerAttributes'>;
+
+/** Gives a series the labels under which every member can read it. */
+function labelSeries(given: PrometheusSeries, source: Source, mask: LabelMask): LabelledSeries {
+  // The policy and the commands in messages name a job, so the series of `starling job` keep that name.
+  const labels = given.name.startsWith(jobMetricPrefix) ? given.labels : maskLabels(given.labels, mask);
+  if (labels === given.labels) return labelByExporter(given, source);
+  // A series that 0.10.0 has stored continues under the masked labels, so that the store no longer serves the written ones.
+  return { one: labelByExporter({ ...given, labels }, source).one, formerAttributes: given.labels };
+}
+
 /**
  * Many programs have the same metrics, so with several exporters each series names its exporter, as in Prometheus. Only the
  * settings decide that, or one exporter would take over the series of another exporter that is down.
  */
-function labelByExporter(
-  series: PrometheusSeries,
-  { kind, name, isOneOfSeveral }: Source,
-): { readonly one: PrometheusSeries } & Pick<Measurement, 'formerAttributes'> {
+function labelByExporter(series: PrometheusSeries, { kind, name, isOneOfSeveral }: Source): LabelledSeries {
   if (kind !== 'exporter') return { one: series };
   const { labels } = series;
   const withExporter = { ...labels, [Object.hasOwn(labels, 'instance') ? 'exporter' : 'instance']: name };

@@ -2,8 +2,7 @@
 import { bucketLabel, bucketSuffix, withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { labelWithoutSecrets, quoteLabel } from '@starling/runtime/masking';
-import { writtenLabelsOf } from './masked-labels.ts';
-import { selectingValuesOf } from '@starling/telemetry/records';
+import { selectingValuesOf, writtenLabelsOf } from '@starling/telemetry/records';
 import type { AttributeFilter, Rule } from './rules.ts';
 import { isServiceRule, seriesNamesOf } from './services/question.ts';
 

@@ -3,9 +3,8 @@ import { groupBy } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '@starling/telemetry/machine';
 import type { Reading } from '@starling/telemetry/feature';
-import { writtenLabelsOf } from './masked-labels.ts';
 import { Judgement, type JudgementState } from './judgement.ts';
-import { type Condition, maxConditions } from '@starling/telemetry/records';
+import { type Condition, maxConditions, writtenLabelsOf } from '@starling/telemetry/records';
 import { withoutValueSince } from './missing-values.ts';
 import { countAlwaysTracked, isAlwaysTracked, mayNeedTracking, needsTracking, type PairBudget } from './pair-budget.ts';
 import { isRecorded } from './recorded-readings.ts';
@@ -429,7 +428,7 @@ export class WatchedRule {
   #formerIdOf({ name, attributes }: MetricDefinition, identity: Reading['identity']): string | undefined {
     const formerId = this.#idsWith(identity).find((id) => this.metricOf(id)?.name === name);
     const written = writtenLabelsOf(attributes);
-    // The stored conditions of release 0.7.0 have the written labels.
+    // A condition that was stored before its series was masked has the written labels.
     return formerId ?? (written && metricId({ name, attributes: { ...attributes, ...written } }));
   }
 

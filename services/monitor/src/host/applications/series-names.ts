@@ -1,10 +1,9 @@
 /** Gives the series of an application the names and labels under which every member can read them. */
 import { metricError, metricId, type MetricDefinition, reservedName } from '@starling/gossip';
-import { type MaskedLabels, writtenLabels } from '../../core/rules/masked-labels.ts';
 import { withTag } from '@starling/runtime';
 import { quoteLabel, withoutAddresses } from '@starling/runtime/masking';
 import { defineMetric, type PrometheusSeries } from '@starling/telemetry/machine';
-import { programLabel, type SeriesReading } from '@starling/telemetry/records';
+import { type MaskedLabels, programLabel, type SeriesReading, writtenLabels } from '@starling/telemetry/records';
 
 /** The store of series has this much room for a name with its labels. */
 const maxIdBytes = 400;
