@@ -84,11 +84,25 @@ starling_dropped_variables() {
   LC_ALL=C sed -znE "/^[A-Za-z_][A-Za-z0-9_]*=/d; /^[^-=][^=]*=/ { s/'/'\\\\''/g; s/.*/'&' /p; }" "/proc/$$/environ" | tr -d '\0'
 }
 
+# Exports each given NAME=VALUE under a name that a shell accepts, and sets `starling_split` to the text with which `env -S`
+# restores the variables. Every user can read the arguments of a process, so no value may become an argument.
+starling_carry_variables() {
+  starling_split= starling_number=0
+  for starling_word; do
+    starling_carrier=starling_variable_$((starling_number += 1))
+    export "$starling_carrier=$starling_word"
+    starling_split="-u $starling_carrier $starling_split \${$starling_carrier}"
+  done
+}
+
 starling_run() {
   shift $((starling_own_words + 1))
   starling_word=$(starling_dropped_variables 2>/dev/null)
-  # `nice` keeps `env` from taking a command with `=` in its path for a variable.
-  [ -z "$starling_word" ] || eval "set -- env $starling_word nice -n 0 \"\$@\""
+  if [ -n "$starling_word" ] && env -S true 2>/dev/null; then
+    eval "starling_carry_variables $starling_word"
+    # `nice` keeps `env` from taking a command with `=` in its path for a variable.
+    set -- env -S "$starling_split" nice -n 0 "$@"
+  fi
   # A shell cannot trap a signal that its parent ignores, and such a signal must stay ignored.
   starling_env= starling_fd= starling_caught= starling_has_ended=
   for starling_signal in INT QUIT; do

@@ -76,6 +76,13 @@ describe.skipIf(process.platform !== 'linux')('a command under starling job', ()
     expect(wrapped.file()).not.toContain('starling_job_run_start');
   });
 
+  it('gets such variables without a trace in the arguments of a process, or in its other variables', async () => {
+    const script = `printf '#!/bin/bash\\necho "$@" >> arguments; exec /usr/bin/env "$@"' > env; chmod +x env
+      /usr/bin/env PATH=".:$PATH" a.b=hunter2 x-y=$'two words\\n' $JOB printenv | grep -E 'hunter2|two words' | sort
+      grep -c printenv arguments | grep -x 0; grep hunter2 arguments`;
+    expect((await run(script, wrapper)).output).toBe('a.b=hunter2\nx-y=two words\n');
+  });
+
   it('dies with its wrapper, and its run stays listed for the node', async () => {
     // The output ends only when the command has ended too.
     const { output, file } = await run(`${startListener} echo $!; kill -KILL $!; wait $! 2>/dev/null`, wrapper);
