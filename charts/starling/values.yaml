@@ -270,7 +270,7 @@ node:
     storageClass: ""
     # -- `Retain` or `Delete` the volumes when the StatefulSet is deleted
     whenDeleted: Retain
-    # -- `Retain` or `Delete` the volumes of pods that are scaled down
+    # -- `Retain` or `Delete` the volumes of pods that are scaled down. With `node.replicas: null`, the volumes are always retained
     whenScaled: Delete
   podDisruptionBudget:
     # -- StatefulSet only. Limit how many pods a drain may evict at once

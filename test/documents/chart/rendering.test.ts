@@ -236,6 +236,13 @@ describe.skipIf(helmSkipReason !== '')(`with default values${helmSkipReason}`, (
     expect(environmentOf(pods.get('Pod starling-test'))['EXPECTED']).toBe('1');
   });
 
+  it('node.replicas=null deletes no volume, although Kubernetes then scales to one pod', () => {
+    const specOf = (values: string): unknown =>
+      findObject(objects([...fixedSet, '--set', `node.persistence.enabled=true,${values}`]), 'StatefulSet')['spec'];
+    expect(specOf('node.replicas=5')).toHaveProperty('persistentVolumeClaimRetentionPolicy.whenScaled', 'Delete');
+    expect(specOf('node.replicas=null')).toHaveProperty('persistentVolumeClaimRetentionPolicy.whenScaled', 'Retain');
+  });
+
   it('pods run on Linux with any processor, and an unready pod does not block a drain', () => {
     for (const [name, spec] of podSpecs(objects()))
       expect(spec.nodeSelector, name).toEqual({ 'kubernetes.io/os': 'linux' });

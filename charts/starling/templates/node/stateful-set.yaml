@@ -25,7 +25,8 @@ spec:
   {{- if $persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $persistence.whenDeleted }}
-    whenScaled: {{ $persistence.whenScaled }}
+    {{- /* Kubernetes scales to one pod when an upgrade removes the field `replicas`. That must delete no volume. */}}
+    whenScaled: {{ if .Values.node.replicas }}{{ $persistence.whenScaled }}{{ else }}Retain{{ end }}
   volumeClaimTemplates:
     # Both are defaults, but without them Argo CD reports a difference for ever.
     - apiVersion: v1
