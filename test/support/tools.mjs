@@ -11,6 +11,9 @@ import { findBrowser } from '../processes/ui/browser-path.mjs';
 import { findHelm } from './helm.mjs';
 import { findProgram, isInstalled, toolCache } from './installed.mjs';
 
+/** On two busy cores, Go needs more than ten minutes to build Prometheus. */
+const timeoutMs = 25 * 60_000;
+
 /**
  * @typedef {object} Tool
  * @property {string} [apt] The Debian package to install.
@@ -164,7 +167,12 @@ function buildWithGo(name, script) {
 function run(title, command, args, cwd) {
   const startMs = Date.now();
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const { status, stdout, stderr, error } = spawnSync(command, args, { cwd, env, encoding: 'utf8', timeout: 600_000 });
+  const { status, stdout, stderr, error } = spawnSync(command, args, {
+    cwd,
+    env,
+    encoding: 'utf8',
+    timeout: timeoutMs,
+  });
   const seconds = ((Date.now() - startMs) / 1000).toFixed(1);
   const outcome = status === 0 ? `done in ${seconds} s` : `failed\n${error?.message ?? stdout + stderr}`;
   process.stdout.write(`${title}: ${outcome}\n`);
