@@ -5,8 +5,11 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { EventsResponse, HistoryResponse } from '@starling/contract';
-import type { IncidentInfo, MonitorNodesResponse, SilencesResponse } from '@starling/monitor/api';
+import type { IncidentInfo, IncidentsResponse, MonitorNodesResponse, SilencesResponse } from '@starling/monitor/api';
 import { it, type TestContext } from 'vitest';
+import { describeEnd, type TimelineEntry } from '../../../ui/src/domain/timeline-entries.ts';
+import { entriesWithIncidents } from '../../../ui/src/monitor/domain/incident-entries.ts';
+import { datedIncidents } from '../../../ui/src/monitor/domain/logged-incidents.ts';
 import { noRules } from '../../support/cluster-process.ts';
 import { type NodeProcess, ProcessNetwork } from './node-process.ts';
 import { NotificationServer } from './notification-server.ts';
@@ -19,6 +22,12 @@ const toleranceMs = 10_000;
 
 async function incidentsOf(node: NodeProcess, cause: string): Promise<IncidentInfo[]> {
   return (await get<{ incidents: IncidentInfo[] }>(node, `/v1/incidents?cause=${cause}`))?.incidents ?? [];
+}
+
+/** Returns the entries that the web UI's timeline makes of the node's incidents with this cause, oldest first. */
+async function timelineOf(node: NodeProcess, cause: string): Promise<TimelineEntry[]> {
+  const response = await get<IncidentsResponse>(node, `/v1/incidents?cause=${cause}`);
+  return response === null ? [] : entriesWithIncidents([], datedIncidents(response, Date.now())).toReversed();
 }
 
 /** Starts one node in each of the given zones. The first node is the only sender. */
@@ -59,6 +68,25 @@ async function startNodes(
   const expectNear = (time: string | null | undefined, other: string | null | undefined): void =>
     expect(Math.abs(Date.parse(time ?? '') - Date.parse(other ?? '')), `${time}, ${other}`).toBeLessThan(toleranceMs);
   return { network, webhook, nodes, first, witness, pass, expectNear };
+}
+
+interface Fault {
+  readonly name: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+function expectOneEntryEach({ expect }: TestContext, entries: TimelineEntry[], faults: readonly Fault[]): void {
+  const near = (timeMs: number): unknown =>
+    expect.toSatisfy((shownMs: number) => Math.abs(shownMs - timeMs) < toleranceMs, `near ${timeMs}`);
+  expect(entries.map((entry) => [entry.text, entry.fromMs, entry.untilMs, describeEnd(entry)])).toEqual(
+    faults.map(({ name, fromMs, untilMs }) => [
+      expect.stringContaining(name),
+      near(fromMs),
+      near(untilMs),
+      expect.stringMatching(/^resolved after (?:\d+ min )?\d+ s$/),
+    ]),
+  );
 }
 
 it('a node that crashes during an outage gets the missed events from its peers', options, async (context) => {
@@ -297,4 +325,54 @@ it('only the message about its end follows a repaired outage with failed request
   await pass(20);
   const headlines = webhook.texts.map((text) => text.split('\n')[0] ?? '').filter((line) => line.includes('shop'));
   expect(headlines).toEqual([expect.stringMatching(/shop is down/), expect.stringMatching(/^Resolved/)]);
+});
+
+it('the timeline shows two short outages of one site as two, each with its own times', options, async (context) => {
+  const { expect, onTestFinished } = context;
+  let status = 200;
+  const shop = createServer((_, response) => response.writeHead(status).end());
+  await new Promise<void>((resolve) => shop.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => shop.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(shop.address() as AddressInfo).port}`;
+  const { nodes, pass } = await startNodes(context, ['a', 'b'], {
+    checks: { shop: { url, every: '3s', timeout: '2s', slow: false, unreliable: false } },
+  });
+  const outcomes = () =>
+    Promise.all(nodes.map(async (node) => (await incidentsOf(node, 'check-down')).map(({ outcome }) => outcome)));
+  const outages: Fault[] = [];
+  for (const samples of [20, 5]) {
+    await pass(35);
+    const fromMs = Date.now();
+    status = 500;
+    await expect.poll(outcomes, poll).toEqual(nodes.map(() => expect.arrayContaining(['open'])));
+    await pass(samples);
+    status = 200;
+    outages.push({ name: 'shop', fromMs, untilMs: Date.now() });
+    await expect.poll(async () => (await outcomes()).flat(), poll).not.toContain('open');
+  }
+  for (const node of nodes) expectOneEntryEach(context, await timelineOf(node, 'check-down'), outages);
+});
+
+it('the timeline shows two machines that are missing one after the other as two', options, async (context) => {
+  const { expect } = context;
+  const { network, nodes, first, witness, pass } = await startNodes(context, ['a', 'b', 'c', 'd']);
+  const absences: Fault[] = [];
+  for (const victim of nodes.slice(2)) {
+    const { name } = victim.program;
+    const expectOutcome = async (outcome: string): Promise<void> => {
+      const absence = expect.objectContaining({ outcome, finding: expect.objectContaining({ name }) });
+      for (const peer of [first, witness])
+        await expect.poll(() => incidentsOf(peer, 'missing'), poll).toContainEqual(absence);
+    };
+    await pass(20);
+    await victim.kill();
+    const fromMs = Date.now();
+    await expectOutcome('open');
+    await pass(20);
+    const returned = network.run(victim.program);
+    await expect.poll(() => get(returned, '/v1/self'), poll).not.toBeNull();
+    absences.push({ name, fromMs, untilMs: Date.now() });
+    await expectOutcome('resolved');
+  }
+  for (const peer of [first, witness]) expectOneEntryEach(context, await timelineOf(peer, 'missing'), absences);
 });
