@@ -160,7 +160,10 @@ export const stages: readonly Stage[] = [
     name: 'returns',
     isInGate: false,
     hangMinutes: 30,
-    steps: [{ projects: ['long-processes'], filters: ['same-past', 'receivers', 'lone-host'], workers: 3 }],
+    steps: [
+      { projects: ['long-processes'], filters: ['same-past', 'receivers', 'lone-host'], workers: 3 },
+      { projects: ['long-processes'], filters: ['late-answer'] },
+    ],
   },
   {
     name: 'bench',
