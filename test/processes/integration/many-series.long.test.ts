@@ -1,11 +1,13 @@
-/** Text files with very many series, and very many rules, on a real node under a cap on memory and CPU time. */
+/** Text files and programs with many series, and very many rules, on a real node under a cap on memory and CPU time. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SeriesResponse } from '@starling/contract';
 import type { FindingsResponse, RulesResponse } from '@starling/monitor/api';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { startNetwork } from '../../../services/network/src/library/index.ts';
 import { openNetwork, run, startCapped, urlOf } from './capped-node.ts';
-import type { NodeProcess, ProcessNetwork } from './node-process.ts';
+import { cluster, type NodeProcess, type ProcessNetwork } from './node-process.ts';
 import { get, poll } from './notifying-hosts.ts';
 
 const starling = join(import.meta.dirname, '../../../services/cli/bin/starling.mjs');
@@ -82,4 +84,31 @@ it('a node evaluates 500 rules on the same 2,000 series, and refuses the rules b
   expect(await findingsOf(node)).toMatch(/deep-502 is doubtful: it is not evaluated.*1,250,000 pairs/);
   const report = await get<RulesResponse>(node, '/v1/rules');
   expect(report?.rules.filter(({ series }) => series === 2_000)).toHaveLength(502);
+});
+
+it('a metric that a program adds after 200 series of another metric reaches the charts and Prometheus', async () => {
+  const { network, node } = await startWith({});
+  const { name, certificateDir, trustDir, dataDir, address: listen } = await network.prepare('shop');
+  const errors: Error[] = [];
+  const shop = await startNetwork({
+    name,
+    cluster,
+    certificateDir,
+    trustDir,
+    dataDir,
+    listen,
+    seeds: [node.address],
+    onError: (error) => errors.push(error),
+  });
+  onTestFinished(() => shop.stop());
+  for (let id = 0; id < 200; id++) shop.metric('sessions', { type: 'gauge', attributes: { id: String(id) } }, () => 1);
+  shop.metric('queue_length', { type: 'gauge' }, () => 7);
+
+  const scrape = async (): Promise<string> =>
+    (await fetch(`http://127.0.0.1:${node.program.metricsPort}/metrics/network`)).text();
+  await expect.poll(scrape, poll).toMatch(/^queue_length\{.*\} 7\b/m);
+  expect((await scrape()).match(/^sessions\{/gm)).toHaveLength(200);
+  const chart = () => get<SeriesResponse>(node, '/v1/series/values?metric=queue_length&from=10m');
+  await expect.poll(async () => (await chart())?.lines[0]?.values, poll).toContain(7);
+  expect(errors).toEqual([]);
 });
