@@ -119,12 +119,26 @@ export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOption
     });
   await fleet.run(end * 1_000);
   const truth = structuredClone({ harms, ...(browsing !== undefined && { harmedAtMs: browsing.harmedAtMs }) });
+  if (scenario.circumstance === 'stalled') deeds.unshift(...stallsOfSenders(fleet, startMs));
   const run = { system, deeds, ...truth, changedIncidents, messages: fleet.messages, startMs, endMs: fleet.nowMs };
   const longWaits = [...beliefs.waits.errors];
   const falseBeliefs = [...beliefs.errors];
   const figures = browsing === undefined ? [] : await falseFigures(fleet, browsing.visits);
   const disagreements = [...figures, ...(await lastingDisagreements(fleet))];
   return { ...run, falseBeliefs, longWaits, disagreements, differingPasts: await differingPasts(fleet) };
+}
+
+/** Returns the stalls of the circumstance `stalled` as faults, because a warning about an overloaded sender is then true. */
+function stallsOfSenders({ machines, nowMs }: Fleet, startMs: number): Deed[] {
+  return machines
+    .filter(({ spec }) => spec.isSender)
+    .map(({ name }) => ({
+      step: { at: 0, act: 'starve', on: name },
+      role: 'fault',
+      defects: [`${name}:node`],
+      fromMs: startMs,
+      toMs: nowMs,
+    }));
 }
 
 /** A step is left out if its machine is off, or if another step is using its target. One sender always stays on. */
