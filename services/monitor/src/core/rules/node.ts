@@ -44,7 +44,6 @@ import { type ConditionChanges, ConditionMonitor, type SavedConditions } from '.
 import { conditionFactsKind, factsOf } from './facts.ts';
 import { conditionFindings } from './findings.ts';
 import { NextStart } from './next-start.ts';
-import { countPairs } from './pair-budget.ts';
 import { type Adoption, adoptionsOf, serviceAdoptionsOf, serviceKeyOf } from './programs/adoptions.ts';
 import { rulesOfProgram } from './programs/evaluation.ts';
 import { conditionsOf, programFindings } from './programs/findings.ts';
@@ -77,7 +76,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'policy' | 'explanations' | 'nodesWithout' | 'beginLongLoop'> & StoredSeries;
+type OwnNeeds = Needs<'policy' | 'explanations' | 'nodesWithout'> & StoredSeries;
 type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /** Maximum number of conditions that one evaluation writes to the log. A rule may apply to thousands of series. */
@@ -86,8 +85,6 @@ const maxLogged = 50;
  * The summary of a node's rules is republished at most this often if only the numbers of matching series have changed.
  */
 const countIntervalMs = 60_000;
-/** An idle node only interprets its code, and would then stall for seconds at the limit of the budget. */
-const longLoopPairs = 2_000;
 
 export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule' | 'adoptedPrograms'>> = {
   settings,
@@ -106,13 +103,7 @@ export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'
       ]),
       offers: { rule: (name) => source.ruleSet.rules[name], adoptedPrograms: () => programs.adopted() },
       onReadings: (readings, isComplete, series = []) => {
-        const isLong = isComplete && countPairs(source.ruleSet.rules, readings) >= longLoopPairs;
-        const endLongLoop = isLong ? context.beginLongLoop?.() : undefined;
-        try {
-          conditions.onReadings(readings, series, isComplete, gatewayValidity());
-        } finally {
-          endLongLoop?.();
-        }
+        conditions.onReadings(readings, series, isComplete, gatewayValidity());
         programs.review();
       },
       onEvent: (event, now) => programs.onEvent(event, now),

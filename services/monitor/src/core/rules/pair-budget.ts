@@ -7,9 +7,9 @@
  * rules come first. A rule that does not fit is refused whole.
  */
 import type { Reading } from '@starling/telemetry/feature';
-import type { Rule, Rules } from './rules.ts';
+import type { Rule } from './rules.ts';
 import { isStateful, type SelectedReadings } from './selected-readings.ts';
-import { isServiceRule, seriesNamesOf } from './services/question.ts';
+import { isServiceRule } from './services/question.ts';
 
 export const maxPairs = 1_250_000;
 const filteredWeight = 20;
@@ -41,13 +41,6 @@ export class PairBudget {
     this.#left -= weight;
     return true;
   }
-}
-
-/** Returns the number of pairs before any filter. */
-export function countPairs(rules: Rules, readings: readonly Reading[]): number {
-  const byName = Map.groupBy(readings, ({ metric }) => metric.name);
-  const names = Object.values(rules).flatMap(seriesNamesOf);
-  return names.reduce((count, name) => count + (byName.get(name)?.length ?? 0), 0);
 }
 
 export function countAlwaysTracked(rule: Rule, { all, statefulCount }: SelectedReadings): number {
