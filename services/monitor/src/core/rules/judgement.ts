@@ -10,7 +10,7 @@ import { withoutReplicaNumber } from './replica-readings.ts';
 import type { Measure, Rule } from './rules.ts';
 import { attributeOf } from './selection.ts';
 import { describeSubject, isServiceRule, windowSecondsOf } from './services/question.ts';
-import { TimeWindow } from './time-window.ts';
+import { TimeWindow, type WindowContent } from './time-window.ts';
 
 type ReadingDetails = Pick<Reading, 'reason' | 'facts' | 'isTimeout'>;
 
@@ -34,6 +34,14 @@ const usualSeconds: Readonly<Record<Measure, number>> = {
   forecast: 6 * 3_600,
 };
 
+const windowContents: Readonly<Record<Measure, WindowContent>> = {
+  mean: 'sums',
+  age: 'values',
+  rate: 'values',
+  increase: 'values',
+  forecast: 'both',
+};
+
 export class Judgement {
   readonly name: string;
   readonly metric: MetricDefinition;
@@ -46,7 +54,8 @@ export class Judgement {
   /** Detects jumps of the system clock since the alert fired. Null if no alert has fired since the process started. */
   #clockSteps: ClockSteps | null = null;
   #newest = 0;
-  readonly #total = new Total('program');
+  /** Only a counter gets a total. */
+  #total: Total | null = null;
   /**
    * True if the rule was edited after the series last violated the threshold. If the condition ends now, the reason may be
    * the edit instead of a recovery.
@@ -150,13 +159,14 @@ export class Judgement {
 
   #record(value: number, atMs: number): TimeWindow {
     const isGrowth = this.metric.type === 'counter' && (this.#measure === 'rate' || this.#measure === 'increase');
-    const point = isGrowth ? (this.#total.next(value) ?? value) : value;
+    const point = isGrowth ? ((this.#total ??= new Total('program')).next(value) ?? value) : value;
     this.#newest = value;
     if (this.#overSeconds === Number.POSITIVE_INFINITY) this.#baseline = Math.min(this.#baseline ?? value, value);
     // The total of a replica stands still while no replica runs, which must not count as a rate of zero.
     const skipsGap = this.#isInterrupted && this.#measure === 'rate' && !reservedName.test(this.metric.name);
     this.#isInterrupted = false;
-    if (this.#window === null) this.#window = new TimeWindow(this.#overSeconds, point, atMs);
+    if (this.#window === null)
+      this.#window = new TimeWindow(this.#overSeconds, point, atMs, windowContents[this.#measure]);
     else if (skipsGap) this.#window.resume(point, atMs);
     else this.#window.add(point, atMs);
     return this.#window;

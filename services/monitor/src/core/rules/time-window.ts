@@ -7,22 +7,39 @@ const maxPoints = 60;
 const minPauseMs = 150_000;
 
 /**
- * The numbers of one data point. A node may have 25,000 windows, and an object for each point would take 130 MiB.
- * - `atMs` is an integer, because a fractional duration would cause rounding errors in the time-weighted mean.
+ * The positions of the numbers of one data point. A node may have 25,000 windows, and an object for each point would take
+ * 130 MiB. A window stores only the numbers that its rule reads, and any other number reads as NaN.
+ * - The time is an integer, because a fractional duration would cause rounding errors in the time-weighted mean.
  * - `sum` is the time-weighted sum of the values since the previous point. Each point stores its own sum instead of a running
  *   total, because one huge value would ruin the precision of a running total for ever.
  */
-const fields = { atMs: 0, value: 1, sum: 2 } as const;
-const pointSize = 3;
+interface PointLayout {
+  readonly size: number;
+  readonly value?: number;
+  readonly sum?: number;
+}
+
+const timeField = 0;
+
+/** A mean needs the sums, a rate or an increase needs the values, and a trend needs both. */
+export type WindowContent = 'sums' | 'values' | 'both';
+
+const layouts: Readonly<Record<WindowContent, PointLayout>> = {
+  sums: { size: 2, sum: 1 },
+  values: { size: 2, value: 1 },
+  both: { size: 3, value: 1, sum: 2 },
+};
 
 /** A sliding time window over one metric series. A long gap between two values empties the window. */
 export class TimeWindow {
   readonly #lengthMs: number;
+  readonly #layout: PointLayout;
   /**
    * The sliding window's data points, oldest first. Once the window is full, the oldest point is at least one window
    * length old.
    */
-  #points = new Float64Array(2 * pointSize);
+  #points: Float64Array;
+  #newest = 0;
   /** The index of the newest point. */
   #last = 0;
   /** True if the newest point is so close to its predecessor that the next value joins the newest point. */
@@ -32,8 +49,10 @@ export class TimeWindow {
    * Starts a sliding window with its first value. A length of 0 keeps only the newest value; the length may be
    * infinite.
    */
-  constructor(lengthSeconds: number, value: number, atMs: number) {
+  constructor(lengthSeconds: number, value: number, atMs: number, content: WindowContent = 'both') {
     this.#lengthMs = lengthSeconds * 1_000;
+    this.#layout = layouts[content];
+    this.#points = new Float64Array(2 * this.#layout.size);
     this.#begin(value, Math.round(atMs));
   }
 
@@ -41,14 +60,14 @@ export class TimeWindow {
     const atMs = Math.round(exactMs);
     const weight = atMs - this.#timeOf(this.#last);
     if (weight > Math.max(minPauseMs, this.#lengthMs / 10)) return this.#begin(value, atMs);
-    const earlierSum = this.#isLastOpen ? this.#read(this.#last, fields.sum) : 0;
-    if (!this.#isLastOpen) this.#append();
+    const earlierSum = this.#isLastOpen ? this.#read(this.#last, this.#layout.sum) : 0;
+    if (!this.#isLastOpen) this.#append(weight);
     this.#writeLast(atMs, value, earlierSum + (weight === 0 ? 0 : value * weight));
     this.#isLastOpen = atMs - this.#timeOf(this.#last - 1) < this.#lengthMs / maxPoints;
     let expired = 0;
     while (expired < this.#last && this.#timeOf(expired + 1) <= atMs - this.#lengthMs) expired += 1;
     if (expired === 0) return;
-    this.#points.copyWithin(0, expired * pointSize);
+    this.#points.copyWithin(0, expired * this.#layout.size);
     this.#last -= expired;
   }
 
@@ -57,8 +76,11 @@ export class TimeWindow {
     const gapMs = Math.round(atMs) - this.#timeOf(this.#last);
     if (gapMs > minPauseMs) return this.add(total, atMs);
     const increase = total - this.newest;
-    for (let index = 0; index <= this.#last; index++)
-      this.#points.set([this.#timeOf(index) + gapMs, this.#read(index, fields.value) + increase], index * pointSize);
+    for (let index = 0; index <= this.#last; index++) {
+      this.#write(index, timeField, this.#timeOf(index) + gapMs);
+      this.#write(index, this.#layout.value, this.#read(index, this.#layout.value) + increase);
+    }
+    this.#newest += increase;
   }
 
   /** True once the collected values span the whole length of the sliding window. */
@@ -67,7 +89,7 @@ export class TimeWindow {
   }
 
   get newest(): number {
-    return this.#read(this.#last, fields.value);
+    return this.#newest;
   }
 
   get mean(): number {
@@ -95,7 +117,7 @@ export class TimeWindow {
 
   /** The increase over the sliding window: its newest value minus its oldest value. */
   get increase(): number {
-    return this.newest - this.#read(0, fields.value);
+    return this.newest - this.#read(0, this.#layout.value);
   }
 
   /** The increase per second over the sliding window; 0 if it has a single value. */
@@ -110,35 +132,46 @@ export class TimeWindow {
     this.#writeLast(atMs, value, 0);
   }
 
-  #append(): void {
+  /**
+   * Makes room for all points that the window will have at the present pace. Growing in steps would leave the smaller arrays
+   * of 25,000 windows behind as holes in the process's memory.
+   */
+  #append(intervalMs: number): void {
     this.#last += 1;
-    if (this.#last * pointSize < this.#points.length) return;
+    if (this.#last * this.#layout.size < this.#points.length) return;
+    const expected = Math.max(2 * this.#last, Math.ceil(this.#lengthMs / Math.max(1, intervalMs)) + 3);
     // Beside the points within its length, a window has an older point, an open point and the point that replaces the oldest.
-    const points = new Float64Array(Math.min(4 * this.#last, Math.max(maxPoints + 3, this.#last + 1)) * pointSize);
+    const capacity = Math.min(expected, Math.max(maxPoints + 3, this.#last + 1));
+    const points = new Float64Array(capacity * this.#layout.size);
     points.set(this.#points);
     this.#points = points;
   }
 
   #writeLast(atMs: number, value: number, sum: number): void {
-    const offset = this.#last * pointSize;
-    this.#points[offset + fields.atMs] = atMs;
-    this.#points[offset + fields.value] = value;
-    this.#points[offset + fields.sum] = sum;
+    this.#newest = value;
+    this.#write(this.#last, timeField, atMs);
+    this.#write(this.#last, this.#layout.value, value);
+    this.#write(this.#last, this.#layout.sum, sum);
   }
 
-  #read(index: number, field: number): number {
-    return this.#points[index * pointSize + field] as number;
+  #write(index: number, field: number | undefined, number: number): void {
+    if (field !== undefined) this.#points[index * this.#layout.size + field] = number;
+  }
+
+  #read(index: number, field: number | undefined): number {
+    return field === undefined ? Number.NaN : (this.#points[index * this.#layout.size + field] as number);
   }
 
   #timeOf(index: number): number {
-    return this.#read(index, fields.atMs);
+    return this.#read(index, timeField);
   }
 
   /** Returns the time-weighted mean over the period between two points. */
   #meanBetween(from: number, to: number): number {
     let sum = 0;
-    for (let index = from + 1; index <= to; index++) sum += this.#read(index, fields.sum);
+    for (let index = from + 1; index <= to; index++) sum += this.#read(index, this.#layout.sum);
     const weight = this.#timeOf(to) - this.#timeOf(from);
-    return weight === 0 ? this.#read(to, fields.value) : sum / weight;
+    if (weight !== 0) return sum / weight;
+    return to === this.#last ? this.#newest : this.#read(to, this.#layout.value);
   }
 }
