@@ -76,8 +76,11 @@ function countsIn({ scrapeSeconds }: ServiceStory, { source, requests }: Omit<Co
     from: Math.max(requests.from, source.from + pace + delays.joining),
     to: source.end === 'stop' && 'service' in source.place ? source.to : source.to - pace,
   };
+  // A measurement belongs to the step of its middle, so a step may also end up to half a measurement late.
   const sure = Math.min(
-    ...[0, late].map((delay) => secondsIn(counted, { from: step.from - delay, to: step.to - delay })),
+    ...[-delays.measurement / 2, late].map((delay) =>
+      secondsIn(counted, { from: step.from - delay, to: step.to - delay }),
+    ),
   );
   const possible = secondsIn(
     { from: requests.from, to: source.to },
