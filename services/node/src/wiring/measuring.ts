@@ -64,7 +64,7 @@ export function startMeasuring(
     claimOf: settings.machine === null ? undefined : kubernetesApi?.volumeClaims(() => clock.now().monotonicMs),
   };
   const collect = userMetricCollector(userMetrics, machine, labelMaskOf(identity));
-  const snapshot = new MachineSnapshot({ collect, scheduler, onChanged: requestSnapshot });
+  const snapshot = new MachineSnapshot({ collect, scheduler, onGrown: requestSnapshot });
   const readUserMetrics = snapshot.collect;
   const ofReplica = isReplica({ labels: labels() }) && { collectors: replicaCollectors };
   const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts, ...ofReplica });

@@ -8,8 +8,8 @@ import { droppedUserSeries, type UserMetrics } from '../measuring/user-metrics.t
 export interface MachineSnapshotOptions {
   readonly collect: (closing: AbortSignal) => Promise<UserMetrics>;
   readonly scheduler: Scheduler;
-  /** Called when the number of series has changed. */
-  readonly onChanged: () => void;
+  /** Called when there are more series. An early snapshot with fewer series could hide their last totals from a scrape. */
+  readonly onGrown: () => void;
 }
 
 /** A node that stops delays its farewell by at most this time for a last reading. */
@@ -30,7 +30,7 @@ export class MachineSnapshot implements SnapshotSource {
     const countBefore = this.#series.length;
     // A series with a reason has an outdated timestamp.
     this.#series = measurements.flatMap(({ original, reason }) => (reason === undefined && original) || []);
-    if (this.#series.length !== countBefore) this.#options.onChanged();
+    if (this.#series.length > countBefore) this.#options.onGrown();
     const value = this.#omitted.seriesCount;
     return {
       measurements: measurements.map((one) => (one.metric === droppedUserSeries ? { ...one, value } : one)),
