@@ -105,6 +105,8 @@ export interface Result extends Scrape {
   readonly replica: ReplicaState;
   /** Set if the replica states the time of its totals. */
   readonly period?: Period;
+  /** True if the replica has stopped, and has stated all its events. */
+  readonly hasLastTotals?: boolean;
 }
 
 export class Application {
@@ -187,7 +189,7 @@ export class Application {
     const round = { samples: counted, answered, failing, periods, atMs: nowMs };
     const { series, surplus } = combineSamples(this.series, round, share);
     this.series = series;
-    this.risesUntilMs = nowMs + scrapeIntervalMs;
+    this.risesUntilMs = results.every(({ hasLastTotals }) => hasLastTotals) ? nowMs : nowMs + scrapeIntervalMs;
     // The rules get all metrics that fit into the share, although the store has less room for one application.
     const room = Math.min(limits.seriesOfOne, share);
     const beyondRoom = surplus.union(

@@ -43,7 +43,7 @@ function measure(second: number, ...ids: string[]): string[] {
     );
 }
 
-it('a counter has its exact rate at any pace of the snapshots, up to the stop of its program', () => {
+it('a counter has its exact rate at any pace of the snapshots, up to the crash of its program', () => {
   publish('a', 0, { orders: 5_000 });
   expect([measure(7, 'a'), measure(22, 'a')]).toEqual([[], []]);
   publish('a', 60, { orders: 5_600 });
@@ -51,6 +51,15 @@ it('a counter has its exact rate at any pace of the snapshots, up to the stop of
   publish('a', 90, { orders: 6_200 });
   expect([measure(97), measure(112), measure(127)]).toEqual([['orders #1: 20/s for 30 s'], [], []]);
   expect(recorder.gaps.interruptedSources).toEqual(new Set(['app shop']));
+});
+
+it('the events of a program that has stopped are spread over all rounds in which its series exists', () => {
+  publish('a', 5, { orders: 0 });
+  measure(7, 'a');
+  publish('a', 15, { orders: 170 });
+  snapshots.set('a', { ...snapshots.get('a'), isLast: true });
+  expect([measure(22), measure(37)]).toEqual([['orders #1: 10/s for 17 s'], ['orders #1: 0/s for 15 s']]);
+  expect([measure(52), recorder.gaps.unknown]).toEqual([[], []]);
 });
 
 it('a counter that appears in the last snapshot counts from zero, unless the snapshot before had left its metric out', () => {

@@ -98,7 +98,8 @@ class ProgramRun implements ReplicaState {
   /** @param program undefined once the program has ended, or another node has adopted it */
   read(program: NodeStatus | undefined, nowMs: number): Result {
     const { gauges, totals } = this.#reader.read(nowMs);
-    const toMs = totals?.atMs ?? nowMs;
+    // The store counts a series in whole rounds. If the last totals ended earlier, their rate would fill the rest.
+    const toMs = totals === undefined || totals.isLast ? nowMs : totals.atMs;
     const period = { fromMs: this.#totals?.atMs ?? toMs, toMs };
     const isNew = totals !== undefined && totals !== this.#totals;
     // Until newer totals arrive, each counter stays as it is, and so keeps the number of its replica.
@@ -118,7 +119,7 @@ class ProgramRun implements ReplicaState {
       obstacle: flaw === undefined ? null : { reason: 'app-metrics-invalid', text: flaw },
       cutMetrics: [...flaws.keys()].filter(isStorableName),
       lacksEvents: isNew && this.#counters.lacksEvents,
-      ...(totals && { period }),
+      ...(totals && { period, hasLastTotals: totals.isLast }),
     };
   }
 

@@ -29,6 +29,8 @@ export interface ProgramTotals {
   readonly counters: readonly ProgramValue[];
   /** The time of the totals on this node's monotonic clock. */
   readonly atMs: number;
+  /** True if the program has stopped with these totals. */
+  readonly isLast: boolean;
 }
 
 export interface ProgramNumbers {
@@ -88,7 +90,7 @@ export class ProgramReader {
       return hasBuckets ? [...plain, ...bucketsOf(family, hasPast)] : plain;
     });
     this.#snapshot = snapshot;
-    this.#totals = { counters: series.filter(isCounter), atMs: snapshot.readAtMs };
+    this.#totals = { counters: series.filter(isCounter), atMs: snapshot.readAtMs, isLast: snapshot.isLast };
     this.#snapshotGauges = new Map(series.filter((one) => !isCounter(one)).map((one) => [metricId(one.metric), one]));
   }
 
@@ -103,7 +105,7 @@ export class ProgramReader {
     });
     const hasOnlySample = this.#snapshot === undefined && !this.#network.publishesSnapshots(id);
     if (hasOnlySample && sampleTime !== this.#sampleTime)
-      this.#totals = { counters: series.filter(isCounter), atMs: nowMs - 1_000 * ageSeconds };
+      this.#totals = { counters: series.filter(isCounter), atMs: nowMs - 1_000 * ageSeconds, isLast: false };
     this.#sampleTime = sampleTime;
     return series.filter((one) => !isCounter(one));
   }
