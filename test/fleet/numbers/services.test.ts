@@ -7,6 +7,8 @@ import { serviceStoryOf } from './service-story.ts';
 
 /** In this story no node is away, so the judge excuses nothing. */
 const story = serviceStoryOf(8);
+/** Each of these stories has shown a fault that needs several parts of a node together. */
+const mendedSeeds = [37, 48, 133];
 let transcript: ServiceTranscript;
 
 beforeAll(async () => {
@@ -17,7 +19,7 @@ it('Prometheus gets each series of a rollout, a short job and a text file once a
   expect(judgeServices(story, transcript)).toEqual([]);
 });
 
-it.each(Array.from({ length: isThorough ? 20 : 0 }, (_, index) => index + 9))(
+it.each([...Array.from({ length: isThorough ? 20 : 0 }, (_, index) => index + 9), ...mendedSeeds])(
   'Prometheus and the charts get story %i',
   async (seed) => {
     expect(judgeServices(serviceStoryOf(seed), await playServices(serviceStoryOf(seed)))).toEqual([]);

@@ -1,5 +1,13 @@
 /** Collects the values of a minute, a half hour or a day that has not ended yet, for all series of one file. */
-import { isWhole, joinCoverages, type Coverage, type MeasuredWindow, whole, type Window } from '../query/coverage.ts';
+import {
+  isWhole,
+  joinCoverages,
+  type Coverage,
+  type MeasuredWindow,
+  whole,
+  wholeSpan,
+  type Window,
+} from '../query/coverage.ts';
 import { encodeValue } from './value-code.ts';
 import { noPartialSlots, type PartialSlots } from './coverage-block.ts';
 import { encodeRow, type RowHeader, slotsPerFile, unknownCell } from './layout.ts';
@@ -102,7 +110,11 @@ export class OpenInterval implements RowHeader {
       return whole;
     const coverageIn = ({ present, partial }: Part): Coverage | undefined =>
       present[slot] === 1 ? (partial.get(slot) ?? whole) : undefined;
-    return joinCoverages(window, this.#parts, coverageIn, isFirst);
+    const coverage = joinCoverages(window, this.#parts, coverageIn, isFirst);
+    if (coverage.length > 0 || this.#parts.length === 0) return coverage;
+    // The first measurement after a start is no part, so a series that has ended right after it has only its weight.
+    const share = (1_000 * (this.#weights[slot] as number)) / (window.to - window.from);
+    return [[0, Math.min(wholeSpan, Math.ceil(wholeSpan * share))]];
   }
 }
 

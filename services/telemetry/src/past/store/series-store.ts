@@ -242,6 +242,9 @@ export class SeriesStore {
     const awaited = isStarting
       ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.mayExist(entry))
       : [];
+    // A histogram lacks the events until its first reading, and its last rate before the restart may be of a moment only.
+    for (const source of new Set(awaited.flatMap(({ entry }) => (isBucket(entry) ? entry.source : []))))
+      this.losses.noteInterruption(source, this.#minute * minuteMs);
     for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
   }
 
