@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SeriesResponse } from '@starling/contract';
+import type { NodeResponse, SeriesResponse } from '@starling/contract';
 import type { FindingsResponse, RulesResponse } from '@starling/monitor/api';
 import { expect, it, onTestFinished } from 'vitest';
 import { startNetwork } from '../../../services/network/src/library/index.ts';
@@ -86,7 +86,7 @@ it('a node evaluates 500 rules on the same 2,000 series, and refuses the rules b
   expect(report?.rules.filter(({ series }) => series === 2_000)).toHaveLength(502);
 });
 
-it('a metric that a program adds after 200 series of another metric reaches the charts and Prometheus', async () => {
+it('a metric that a program adds after 200 series of another metric reaches every reader', async () => {
   const { network, node } = await startWith({});
   const { name, certificateDir, trustDir, dataDir, address: listen } = await network.prepare('shop');
   const errors: Error[] = [];
@@ -110,5 +110,7 @@ it('a metric that a program adds after 200 series of another metric reaches the 
   expect((await scrape()).match(/^sessions\{/gm)).toHaveLength(200);
   const chart = () => get<SeriesResponse>(node, '/v1/series/values?metric=queue_length&from=10m');
   await expect.poll(async () => (await chart())?.lines[0]?.values, poll).toContain(7);
+  const liveValues = async () => (await get<NodeResponse>(node, '/v1/nodes/shop'))?.node.values;
+  await expect.poll(liveValues, poll).toMatchObject({ queue_length: 7 });
   expect(errors).toEqual([]);
 });

@@ -29,7 +29,7 @@ interface Candidate {
   /** The series is `sources[source][index]`. */
   readonly source: number;
   readonly index: number;
-  /** The position among the candidates of its source. */
+  /** The position among the candidates of its metric, which may come from several sources. */
   readonly position: number;
 }
 
@@ -79,7 +79,7 @@ export class SampleExcerpt {
     return (candidate && this.#sources[candidate.source]?.[candidate.index]?.value) ?? Number.NaN;
   }
 
-  /** The sources take turns, so only the metrics with the most series lose series. */
+  /** The metrics take turns, so only the metrics with the most series lose series. */
   #select(identity: MemberIdentity, nowMs: number): void {
     const last = this.#selection;
     const identityKey = JSON.stringify(identity.labels);
@@ -109,11 +109,14 @@ function haveSameDefinitions(sources: Sources, earlier: Sources): boolean {
 
 function candidatesOf(sources: Sources): Map<string, Candidate> {
   const candidates = new Map<string, Candidate>();
+  const countsByMetric = new Map<string, number>();
   for (const [source, series] of sources.entries()) {
     const suitable = series.entries().filter(([, one]) => suitsSample(one));
-    suitable.take(limits.maxMetrics).forEach(([index, { definition }], position) => {
+    for (const [index, { definition, family }] of suitable.take(limits.maxMetrics)) {
+      const position = countsByMetric.get(family.name) ?? 0;
+      countsByMetric.set(family.name, position + 1);
       candidates.getOrInsert(metricId(definition), { definition, source, index, position });
-    });
+    }
   }
   return candidates;
 }
