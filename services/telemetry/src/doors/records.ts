@@ -31,6 +31,7 @@ export { countingOmitted, encodeWithin, firstItems, firstItemsOf, isEmptyList } 
 export { type ReplicatedKind, replicatedKind } from '../replicated/entries.ts';
 export {
   gauge,
+  keeperRestartMs,
   programLabel,
   selectingValuesOf,
   type SeriesMetric,

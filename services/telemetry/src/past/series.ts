@@ -94,3 +94,6 @@ export interface StoredSeries {
 export function gauge(name: string, attributes: MetricDefinition['attributes']): MetricDefinition {
   return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
 }
+
+/** A node that has stopped on purpose keeps the buckets of its programs for this time, so that a restart moves none. */
+export const keeperRestartMs = 2 * 60_000;

@@ -8,15 +8,13 @@ import { bucketSuffix, isProgram, type NodeStatus, replicaOfProgram } from '@sta
 import { BoundedMap, mayLackMetric, type NodeId, runsMonitor } from '@starling/gossip';
 import type { KnownNetwork, ReceivedSnapshot } from '@starling/telemetry/feature';
 import { singleBucketsOf } from '@starling/telemetry/machine';
-import { isPresent, type SeriesReading } from '@starling/telemetry/records';
+import { isPresent, keeperRestartMs, type SeriesReading } from '@starling/telemetry/records';
 import { type BucketIncrease, type HistogramReading, increasesBetween, readingOf } from './bucket-increases.ts';
 import { heldMs } from './combined-series.ts';
 import { Histograms } from './histograms.ts';
 import { defineProgramSeries } from './series-names.ts';
 import type { Obstacle } from './target.ts';
 
-/** A node that has stopped on purpose keeps its services for this time, so that a restart moves no buckets. */
-const restartMs = 2 * 60_000;
 /** A snapshot may arrive this late, and still continue the snapshot before it. */
 const lateMs = 15_000;
 const maxCachedKeepers = 4_096;
@@ -99,7 +97,7 @@ export class ProgramHistograms {
 
   #reviewCandidates(wallMs: number): void {
     const isRestarting = ({ leftSince }: NodeStatus): boolean =>
-      leftSince !== undefined && wallMs - Date.parse(leftSince) < restartMs;
+      leftSince !== undefined && wallMs - Date.parse(leftSince) < keeperRestartMs;
     const candidates = this.#network
       .statuses()
       .filter((node) => runsMonitor(node) && this.#network.publishesSnapshots(node.id))

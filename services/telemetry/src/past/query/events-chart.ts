@@ -33,9 +33,16 @@ import { type EventsQuestion, histogramUnit } from './payloads.ts';
 import { cutRange, endOfRange, type TimeRange } from './query-time.ts';
 import { networkTimeMs } from './replicated-series.ts';
 import { type EventsFunction, readEventsQuery } from './request.ts';
+import { keeperRestartMs } from '../series.ts';
 
-export async function eventsChartOf(options: HandlerOptions, request: ChartRequest): Promise<SeriesResponse> {
+/** After a node has left, another node takes over the buckets of its programs, and then waits for their next snapshots. */
+const takeoverMs = 2 * keeperRestartMs;
+
+export async function eventsChartOf(options: HandlerOptions, given: ChartRequest): Promise<SeriesResponse> {
   const { clock, network } = options;
+  const goneSinceMs = (id: NodeId): number => given.audience.goneSinceMs(id) + takeoverMs;
+  const request =
+    given.query.quantile === undefined ? given : { ...given, audience: { ...given.audience, goneSinceMs } };
   const { audience, query, countOfHistogram } = request;
   const { by = 'machine' } = query;
   const programs = network.statuses().filter(isProgram);
