@@ -195,7 +195,7 @@ it.skipIf(skipReason !== '')(
           const [suffix, bound = '}'] = part.split('{');
           const owner = `${source === exported ? 'file' : 'service'}="${source.name}"`;
           // Prometheus 3 writes the bound 1 as 1.0.
-          const labels = `{${owner},status="${requests.status}",${bound.replace('="1"', '=~"1|1.0"')}`;
+          const labels = `{${owner},status="${requests.status}",${bound.replace(/="(\d+)"/, '=~"$1|$1.0"')}`;
           const lines = await ask(`last_over_time(request_seconds_${suffix}${labels}[1h])`, seconds);
           expect(
             lines.map(({ values }) => Number(values[0]?.[1])),
