@@ -54,6 +54,11 @@ export class OpenInterval implements RowHeader {
     this.#parts.push({ from, to, seconds, present: new Uint8Array(slotsPerFile), partial });
   }
 
+  /** Takes the parts of another file's interval, without any series, unless this interval has its own parts. */
+  adoptParts(other: OpenInterval): void {
+    if (this.#parts.length === 0) for (const part of [...other.#parts]) this.addPart(part, part.seconds);
+  }
+
   /** Marks a series as present in the newest part, and in each part whose middle lies in the last `seconds`. */
   addPresence(slot: number, seconds: number = 0): void {
     const sinceMs = this.partsEndMs - 1_000 * seconds;

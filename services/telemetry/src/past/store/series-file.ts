@@ -169,6 +169,12 @@ export class SeriesFile {
     this.#leadMs = 0;
   }
 
+  /** Lets a new file join the open minute of the first file, so that its series do not count from that minute's start. */
+  joinMinute(minute: number, first: SeriesFile): void {
+    this.advance(minute, 0.001, 0);
+    this.#tiers[0].open.adoptParts(first.#tiers[0].open);
+  }
+
   addPresence({ slot }: SlotSeries, seconds: number): void {
     this.#tiers[0].open.addPresence(slot, seconds);
   }

@@ -395,7 +395,7 @@ export class SeriesStore {
 
   /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
   #admitWaiting(nowMs: number): void {
-    for (const file of this.#files.values()) if (file.isNew) file.advance(this.#minute, 0.001, 0);
+    for (const file of this.#files.values()) if (file.isNew) file.joinMinute(this.#minute, this.#files.get(0) ?? file);
     this.#addValues(this.#waiting.splice(0), true, 0, nowMs);
   }
 
