@@ -42,11 +42,19 @@ export function judgeCommand(chart: Chart, startMs: number): string[] {
   return ends.some((end) => heading.includes(` to ${end}`)) ? [] : [`command for ${describe(chart)}: ${heading}`];
 }
 
+/**
+ * The signed history has 16 series, and the sixth series with a condition displaces the network's rate. The reader may
+ * miss one condition between two looks.
+ */
+const displacingConditions = 5;
+
 /** The signed history differs from the store only by its rounding, and by the shift of its steps. */
-export function judgeExcerpt(story: Story, { chart, history }: Excerpt, startMs: number): string[] {
+export function judgeExcerpt(story: Story, excerpt: Excerpt, startMs: number): string[] {
+  const { chart, history, mostConditions } = excerpt;
   const series = story.series.filter((one) => one.machine === chart.machine && one.metric === chart.query['metric']);
   const signed = history.answer.series.find(({ metric }) => series.some((one) => gossipIdOf(one) === metric));
   const differences = stepsOf(history, startMs).flatMap(([step, period]) => {
+    if (mostConditions >= displacingConditions) return [];
     const stored = chart.answer.lines[0]?.values[step] ?? null;
     const mean = signed?.means[step] ?? null;
     const near = widen(period, storeSlack);

@@ -5,7 +5,7 @@
  */
 import { includesTime, type SeriesResponse } from '@starling/contract';
 import type { ServiceChart } from './service-charts.ts';
-import type { Requests, ServiceStory, Source } from './service-story.ts';
+import { queuesBeyondSnapshot, type Requests, type ServiceStory, type Source } from './service-story.ts';
 import type { Period } from './story.ts';
 import { type Bounds, overlaps } from './truth.ts';
 
@@ -52,13 +52,18 @@ function judgeLine(
     const offset = index * answer.stepSeconds;
     const step = { from: startSecond + offset, to: startSecond + Math.min(seconds, offset + answer.stepSeconds) };
     const value = values[index] ?? null;
-    const isMarked = answer.incomplete.some((span) => includesTime(span, Date.parse(answer.from) + 1_000 * offset));
-    // A mark excuses a part only if a node was away. A rollout is marked too, but must keep its true bucket.
-    const mayLack = isDisturbed(story, step) && (isMarked || value === null);
+    const marks = answer.incomplete.filter((span) => includesTime(span, Date.parse(answer.from) + 1_000 * offset));
+    const isRefused = fillsStore(story) && marks.some(({ reason }) => reason === 'limit');
+    // A mark excuses a part only if a node was away or its store is full. A rollout is marked too, but must keep its true bucket.
+    const mayLack = isRefused || (isDisturbed(story, step) && (marks.length > 0 || value === null));
     const streams = ofLine.map((one) => ({ ...one, ...countsIn(story, one, step), ...(mayLack && { low: 0 }) }));
     const fault = findFault(answer, streams, value);
     return fault === undefined ? [] : `in the line "${name}" from ${step.from} s to ${step.to} s ${fault}`;
   });
+}
+
+function fillsStore({ sources }: ServiceStory): boolean {
+  return sources.some(({ queues }) => queues === queuesBeyondSnapshot);
 }
 
 /** A machine that stops for good takes its whole past with it. */

@@ -22,6 +22,8 @@ export interface Link {
 export interface Excerpt {
   readonly chart: Chart;
   readonly history: Shown<HistoryResponse>;
+  /** The most conditions that the machine has had at once, as far as the reader has seen. */
+  readonly mostConditions: number;
 }
 
 const linkedMetrics: readonly MetricName[] = ['system.network.io', 'stock_items', 'jobs_total'];
@@ -68,7 +70,7 @@ export class PeriodReader {
   }
 
   /** Asks both doors in steps of five minutes, of two hours and of a day, which are the steps of the signed records. */
-  async readExcerpts(machine: string): Promise<void> {
+  async readExcerpts(machine: string, mostConditions: number): Promise<void> {
     for (const range of ['24h', '30d', '1y'] as const) {
       const period = this.pickPeriod(range);
       const metric = 'system.network.io';
@@ -76,7 +78,7 @@ export class PeriodReader {
       const query = { ...period, metric, step: `${chart.answer.stepSeconds}s` };
       const request = { params: { id: machine }, query, from: machine, isHealthCheck: true };
       const answer = await this.#stage.fleet.api('getNodeHistory', request);
-      this.excerpts.push({ chart, history: { second: this.#stage.second, machine, query, answer } });
+      this.excerpts.push({ chart, history: { second: this.#stage.second, machine, query, answer }, mostConditions });
     }
   }
 

@@ -58,6 +58,7 @@ class Reader {
   readonly #stage: Stage;
   readonly #dice: Dice;
   readonly #periods: PeriodReader;
+  readonly #mostConditions = new Map<string, number>();
 
   constructor(story: Story, stage: Stage) {
     this.#story = story;
@@ -75,14 +76,23 @@ class Reader {
       await stage.runUntil(Math.min(endSecond, stage.second + this.#dice.between(15, 45)));
       const machine = this.#pickMachine();
       if (machine === undefined) continue;
-      const { node } = stage.fleet.machine(machine);
-      const params = { id: node.key.id };
-      const { conditions = [] } = (await stage.fleet.api('getNode', { params, from: machine, isHealthCheck: true }))
-        .node;
+      for (const name of this.#story.machines) {
+        const { length } = await this.#conditionsOf(name);
+        this.#mostConditions.set(name, Math.max(length, this.#mostConditions.get(name) ?? 0));
+      }
+      const conditions = await this.#conditionsOf(machine);
       const ownPage = await stage.fleet.metrics(machine);
       const networkPage = await stage.fleet.networkMetrics(machine);
       this.transcript.scrapes.push({ second: stage.second, machine, ownPage, networkPage, conditions });
     }
+  }
+
+  async #conditionsOf(machine: string): Promise<readonly ConditionInfo[]> {
+    const { fleet } = this.#stage;
+    const { node } = fleet.machine(machine);
+    if (node.api === undefined) return [];
+    const request = { params: { id: node.key.id }, from: machine, isHealthCheck: true };
+    return (await fleet.api('getNode', request)).node.conditions ?? [];
   }
 
   async copyLinks(): Promise<void> {
@@ -92,7 +102,8 @@ class Reader {
 
   async readPeriods(): Promise<void> {
     await this.#periods.openLinksAgain();
-    await this.#periods.readExcerpts(this.#pickMachine() ?? '');
+    const machine = this.#pickMachine() ?? '';
+    await this.#periods.readExcerpts(machine, this.#mostConditions.get(machine) ?? 0);
   }
 
   /** Each metric is drawn in each range, in one of the ways in which its series can combine. */
