@@ -141,8 +141,21 @@ function allowedValues(context: StepContext, truth: StepTruth, slack: Slack): Bo
   const highestPeak = isPeak ? truth.extremes.high : highestMean;
   const high = isSum && (isPeak || isMarked) ? sumOfPeaks(context, slack) : highestPeak;
   const rounding = isPeak && type === 'counter' ? series.length * eventRate : 0;
-  const bounds = { low: isMarked && (isSum || type === 'counter') ? 0 : low, high: high + rounding };
+  const mayLack = isMarked ? isSum || type === 'counter' : type === 'counter' && hasHiddenReset(context, slack);
+  const bounds = { low: mayLack ? 0 : low, high: high + rounding };
   return isNamedAsMissing(context) ? withGossipResolution(bounds) : bounds;
+}
+
+/** No reader can see a reset after which the counter has passed its old total before the next read. */
+function hasHiddenReset({ series, period }: StepContext, slack: Slack): boolean {
+  const near = widen(period, slack);
+  return series.some(({ pieces }) =>
+    pieces.some(({ from, total, value }, index) => {
+      const previous = pieces[index - 1];
+      if (previous?.to !== from || total !== 0 || from < near.from || from > near.to) return false;
+      return value * storeSlack.early >= previous.total + previous.value * (from - previous.from - storeSlack.early);
+    }),
+  );
 }
 
 /**

@@ -91,9 +91,12 @@ function countsIn({ scrapeSeconds }: ServiceStory, { source, requests }: Omit<Co
     { from: requests.from, to: source.to },
     { from: step.from - late, to: step.to + delays.measurement },
   );
+  // A store knows the start and the end of a series only to half a measurement.
+  const edges = [requests.from, source.to].filter((edge) => step.from - late < edge && edge < step.to);
+  const longest = Math.min(possible + (edges.length * delays.measurement) / 2, step.to - step.from);
   return {
     low: (1 - tolerance.count) * requests.perSecond * sure,
-    high: (1 + tolerance.count) * requests.perSecond * Math.min(possible, step.to - step.from),
+    high: (1 + tolerance.count) * requests.perSecond * longest,
   };
 }
 
