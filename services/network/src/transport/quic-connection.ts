@@ -27,6 +27,8 @@ interface OutgoingStream {
 
 /** APPLICATION_ERROR of RFC 9000 section 20.1. */
 const applicationError = 0x0c;
+/** The urgency that the library gives to every stream. */
+const defaultUrgency = 127;
 const scratch = Buffer.alloc(65_536);
 
 export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
@@ -194,6 +196,8 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   }
 
   #receiveDatagram(): number | null {
+    // A call with a buffer costs several times more, because the library releases the buffer in a later turn.
+    if (this.native.dgramRecvQueueLen() === 0) return null;
     try {
       return this.native.dgramRecv(scratch);
     } catch {
@@ -269,7 +273,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
     const stream = this.#outgoing;
     try {
       // Opens the stream, which has no capacity before.
-      if (stream.written === 0) this.native.streamSend(stream.id, new Uint8Array(), false);
+      if (stream.written === 0) this.native.streamPriority(stream.id, defaultUrgency, true);
       const capacity = this.native.streamCapacity(stream.id);
       const allowed = capacity > reserveBytes ? capacity - reserveBytes : Number(mayUseReserve);
       const part = stream.bytes.subarray(stream.written, stream.written + allowed);
