@@ -62,14 +62,18 @@ export function* flatSeriesOf(metric: SnapshotMetric): Generator<FlatSeries> {
     for (const { labels, value } of metric.series) yield { name, labels, type, value, family };
     return;
   }
-  const part =
+  const [partName, type, detail] =
     metric.type === 'histogram'
-      ? ({ name: `${name}_bucket`, type: 'counter', detail: 'bucket', family } as const)
-      : ({ name, type: 'gauge', detail: 'quantile', family } as const);
+      ? ([`${name}_bucket`, 'counter', 'bucket'] as const)
+      : ([name, 'gauge', 'quantile'] as const);
   const boundLabel = boundLabels[metric.type];
   for (const { labels, bounds, values, sum, count } of metric.series) {
-    for (const [index, bound] of bounds.entries())
-      yield { ...part, labels: { ...labels, [boundLabel]: bound }, value: values[index] as number };
+    for (const [index, bound] of bounds.entries()) {
+      // A spread with a computed key takes V8's slow path.
+      const withBound: Record<string, string> = { ...labels };
+      withBound[boundLabel] = bound;
+      yield { name: partName, labels: withBound, type, value: values[index] as number, family, detail };
+    }
     if (sum !== undefined) yield { name: `${name}_sum`, labels, type: 'counter', value: sum, family };
     if (count !== undefined) yield { name: `${name}_count`, labels, type: 'counter', value: count, family };
   }

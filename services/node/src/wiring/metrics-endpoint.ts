@@ -174,6 +174,7 @@ export class MetricsEndpoint {
   #options(): ExpositionOptions {
     return {
       isTelemetryOnly: this.#base.settings.isTelemetryOnly || plugIn === undefined,
+      beginLongLoop: this.#base.beginLongLoop,
       reservedNames: seriesNamesOf(this.metrics.registry),
     };
   }

@@ -28,6 +28,8 @@ export interface ExpositionOptions extends FindingSeries {
   readonly maxSeries?: number;
   /** True for a node without findings. Its scrapes lack `starling_findings_omitted`, so the alerts use the nodes' states. */
   readonly isTelemetryOnly?: boolean;
+  /** Turns V8's compilers on, and returns the function that turns them off. */
+  readonly beginLongLoop?: (() => () => void) | undefined;
   /** By default, the page has the newest sample of each node that is alive, and no snapshot. */
   readonly served?: Pick<ServedValues, 'sampleOf' | 'snapshotOf' | 'departed'>;
 }
@@ -61,6 +63,9 @@ const incidentFamilyName = 'starling_incident';
 const omittedSeries = 'starling_network_series_omitted';
 /** The alerts also take it as the sign that a target exports findings, so every scrape of a full node has it. */
 const omittedFindingsName = 'starling_findings_omitted';
+
+/** A page with this many series of snapshots takes the interpreter a tenth of a second. */
+const longLoopSeries = 4_000;
 
 const stateLabels = states.map((state) => ({ state, labels: formatLabels({ state }) }));
 
@@ -209,13 +214,17 @@ class Page {
 
   /** Yields empty pieces while it reads the snapshots. */
   *text(): Generator<string> {
-    const { lastConditionLabels = [], isTelemetryOnly, omittedFindings = 0 } = this.#options;
+    const { lastConditionLabels = [], isTelemetryOnly, omittedFindings = 0, beginLongLoop } = this.#options;
     const conditions = this.#families.open({ name: conditionFamilyName, type: 'gauge' });
     for (const labels of lastConditionLabels) this.#addOwn(conditions, formatLabels(labels), '', 1);
     let omitted = Math.max(0, this.#count - this.#maxSeries);
+    let snapshotSeries = 0;
+    using longLoop = new DisposableStack();
     for (const { snapshot, owner, isCurrent } of this.#snapshots) {
       const metrics = snapshot.metrics();
       const { series: count } = sizeOfMetrics(metrics);
+      const becomesLong = snapshotSeries < longLoopSeries && (snapshotSeries += count) >= longLoopSeries;
+      if (becomesLong && beginLongLoop) longLoop.defer(beginLongLoop());
       // A gauge is out of date when its member has gone, but Prometheus may still lack the end of a counter.
       const series = metrics
         .values()

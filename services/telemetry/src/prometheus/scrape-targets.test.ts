@@ -89,3 +89,20 @@ it('a member that has gone stays a target while its last counters are served, an
   const page = nodeExposition(view, new URLSearchParams('name=c'), { served });
   expect(page.match(/^\w+\{.*/gm)).toEqual(['orders_total{node="c",id="4"} 600']);
 });
+
+it.each([
+  [3_999, []],
+  [4_000, ['on', 'off']],
+])('a page with %i series of snapshots switches the compilers: %j', (length, expected) => {
+  const view = { ...viewOf([]), metrics: () => ({}), findId: () => null, node: () => null };
+  const series = Array.from({ length }, (_, queue) => ({ labels: { queue: `${queue}` }, value: 1 }));
+  const metrics = () => [{ name: 'orders_total', unit: '1', type: 'counter', series }];
+  const served = { isEnding: () => true, departed: () => [node('4', 'c')], snapshotOf: () => ({ metrics }) } as never;
+  const switches: string[] = [];
+  const beginLongLoop = () => {
+    switches.push('on');
+    return () => void switches.push('off');
+  };
+  nodeExposition(view, new URLSearchParams('name=c'), { served, beginLongLoop });
+  expect(switches).toEqual(expected);
+});
