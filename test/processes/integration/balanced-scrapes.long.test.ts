@@ -31,6 +31,12 @@ const skipReason = spawnSync('prometheus', ['--version']).status === 0 ? '' : ' 
 const scrapeSeconds = 15;
 const windowSeconds = 300;
 
+/**
+ * The totals at the two ends of a window may differ in age by one interval, and the window has one interval less than its
+ * length between its scrapes. Totals are whole events, which adds a little.
+ */
+const rateTolerance = scrapeSeconds / (windowSeconds - scrapeSeconds) + 0.005;
+
 const countersOf = ({ series }: Story): TrueSeries[] => series.filter(({ metric }) => metric === 'jobs_total');
 
 /** Returns the first story with one short, early restart of a node, whose machine has a counter, and only steady counters. */
@@ -214,8 +220,10 @@ it.skipIf(skipReason !== '')(
       };
       const whole = await sharesFrom(wholeFrom);
       expect(whole.length, selector).toBeGreaterThan(5);
-      expect(Math.min(...whole), selector).toBeGreaterThan(0.95);
-      expect(Math.max(...(await sharesFrom(windowSeconds + counterDelayMs / 1_000))), selector).toBeLessThan(1.05);
+      expect(Math.min(...whole), selector).toBeGreaterThan(1 - rateTolerance);
+      expect(Math.max(...(await sharesFrom(windowSeconds + counterDelayMs / 1_000))), selector).toBeLessThan(
+        1 + rateTolerance,
+      );
     }
   },
   1_000_000,
