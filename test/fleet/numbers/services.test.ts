@@ -8,7 +8,7 @@ import { serviceStoryOf } from './service-story.ts';
 /** In this story no node is away, so the judge excuses nothing. */
 const story = serviceStoryOf(8);
 /** Each of these stories has shown a fault that needs several parts of a node together. */
-const mendedSeeds = [48, 133, 239, 447];
+const mendedSeeds = [48, 133, 175, 239, 447];
 let transcript: ServiceTranscript;
 
 beforeAll(async () => {

@@ -83,6 +83,7 @@ export class SeriesStore {
   #recordedAtMs: number | null = null;
   #startedAtMs: number | null = null;
   #surveyedAtMs: number | null = null;
+  #surveyedSeconds = 0;
   /** The Unix time of the last measurement. */
   #wallMs = 0;
   #refusal: StoreObstacles['refusal'] = null;
@@ -224,7 +225,7 @@ export class SeriesStore {
   #survey(nowMs: number): number {
     const elapsedMs = Math.min(nowMs - (this.#surveyedAtMs ?? nowMs), minuteMs);
     this.#surveyedAtMs = nowMs;
-    return elapsedMs / 1_000;
+    return (this.#surveyedSeconds = elapsedMs / 1_000);
   }
 
   #noteGaps(
@@ -396,7 +397,7 @@ export class SeriesStore {
   /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
   #admitWaiting(nowMs: number): void {
     for (const file of this.#files.values()) if (file.isNew) file.joinMinute(this.#minute, this.#files.get(0) ?? file);
-    this.#addValues(this.#waiting.splice(0), true, 0, nowMs);
+    this.#addValues(this.#waiting.splice(0), true, this.#surveyedSeconds, nowMs);
   }
 
   #refuse({ metric }: RecordedValue, refusal: StoreObstacles['refusal']): undefined {
