@@ -8,7 +8,9 @@ import { storyOf } from './story.ts';
 /** In this story, nodes stop and crash, a counter's file is deleted, and a replica follows another after a pause. */
 const story = storyOf(21);
 /** Each of these stories has shown a fault that needs several parts of a node together. */
-const mendedSeeds = [44, 54, 60, 89, 114, 121, 126, 133, 170, 191, 204, 272, 292, 315, 501, 567, 766, 855, 930, 989];
+const mendedSeeds = [
+  44, 54, 60, 89, 114, 121, 126, 133, 170, 191, 204, 272, 292, 315, 501, 567, 766, 855, 889, 930, 989,
+];
 let transcript: Transcript;
 
 beforeAll(async () => {

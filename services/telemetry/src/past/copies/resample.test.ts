@@ -25,6 +25,14 @@ it('ends the last step with its period, and continues coarse values there with f
   expect(resample(cut, [fine, coarse])).toEqual({ means: [40], maxima: [100] });
 });
 
+it.each([
+  [170_000, [7]],
+  [190_000, [null]],
+])('takes a value that lasts beyond a period only if the node, which began at %i ms, ran then', (startMs, means) => {
+  const coarse = { endMs: 240_000, stepMs: 120_000, means: [7], isKnownAt: (atMs: number) => atMs >= startMs };
+  expect(resample({ fromMs: 0, stepMs: 600_000, steps: 1, lastStepMs: 185_000 }, [coarse]).means).toEqual(means);
+});
+
 it('keeps the highest of the finer values', () => {
   const samples = { endMs: 60_000, stepMs: 1_000, means: [0.9] };
   const mean = { endMs: 60_000, stepMs: 60_000, means: [0.6] };

@@ -70,8 +70,10 @@ function resampleCutStep(fromMs: number, stepMs: number, sources: readonly PastV
       coveredUntilMs = Math.max(coveredUntilMs, endMs);
     }
   }
-  if (weight === 0) return resampleWholeSteps({ fromMs, stepMs, steps: 1 }, sources);
-  return { means: [rounded(sum / weight)], maxima: [rounded(highest)] };
+  if (weight > 0) return { means: [rounded(sum / weight)], maxima: [rounded(highest)] };
+  // If the node did not run at the end of the period, a value that lasts beyond it has only later measurements.
+  const known = sources.filter((source) => isKnown(source, fromMs + stepMs - 1));
+  return resampleWholeSteps({ fromMs, stepMs, steps: 1 }, known);
 }
 
 function resampleWholeSteps(range: TimeRange, sources: readonly PastValues[]): Resampled {
