@@ -99,7 +99,11 @@ async function timeCharts(nodes, replicas, requests) {
     await sleep(1_000);
   }
   const highest = (field) => Math.max(...reads.map((read) => read[field]));
-  const from = `${nodes.length} nodes with ${labelSets * buckets.length} buckets each; up to ${highest('cpuMs')} ms of CPU time on the asked node`;
+  const from = [
+    `${nodes.length} nodes with ${labelSets * buckets.length} buckets each`,
+    `the charts took ${reads.map(({ seconds }) => seconds.toFixed(2)).join(', ')} s`,
+    `up to ${highest('cpuMs')} ms of CPU time on the asked node`,
+  ].join('; ');
   return [
     {
       name: `the slowest day of p99 among ${replicas} replicas`,
