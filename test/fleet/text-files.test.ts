@@ -64,6 +64,8 @@ story(
     files.remove(`${textFileFolder}/large.prom`);
     files.write(`${textFileFolder}/own.prom`, 'lag_seconds 1\njob_seconds{quantile="0.99"} 1\n');
     await untilFindings([]);
+    // Fewer series cause no early snapshot, so the last snapshot still lacks the large metric.
+    await fleet.run('1m');
     expect((await starling('doctor')).output).not.toContain('no room');
   },
 );

@@ -43,7 +43,7 @@ export type Command =
   | { readonly type: 'revocations-signed'; readonly revoked: RevokedIds }
   /** Replaces the signed seeds (PROTOCOL 6.12). */
   | { readonly type: 'seeds-signed'; readonly list: SeedList }
-  /** The machine has other series of its users than before, so a snapshot is due (PROTOCOL 8.25). */
+  /** The machine has more series of its users than before, so a snapshot is due (PROTOCOL 8.25). */
   | { readonly type: 'snapshot-wanted' }
   /** Asks a peer for an echo (PROTOCOL 2.7). */
   | { readonly type: 'echo-wanted'; readonly connection: ConnectionId };
