@@ -164,8 +164,8 @@ export interface Reading {
    * condition fires, this id lets the condition continue.
    */
   readonly identity?: string | undefined;
-  /** The attributes that the series has under other settings. A stored series of the same source continues from them. */
-  readonly formerAttributes?: MetricDefinition['attributes'] | undefined;
+  /** Each set of attributes that the series has under other settings or releases, so that its stored past continues. */
+  readonly formerAttributes?: readonly MetricDefinition['attributes'][] | undefined;
   /**
    * True if the measured object still exists but cannot be measured at present. Its series is then not reported as
    * missing.

@@ -446,7 +446,7 @@ describe('exporters', () => {
     const exporters = open({ exporters: [first, second], selected: ['up'] });
     expect(await exporters.values()).toEqual({ [`up{instance="${second.slice('http://'.length)}"}`]: 1 });
     const labelled = (await exporters.readSlow()).find(({ metric }) => metric.name === 'up');
-    expect(labelled?.formerAttributes).toEqual({});
+    expect(labelled?.formerAttributes).toEqual([{}]);
   });
 
   it('have masked labels, and continue the series that were stored with the written labels', async () => {
@@ -454,7 +454,17 @@ describe('exporters', () => {
     const readings = await open({ exporters: [url], selected: ['up'] }).readSlow();
     const up = readings.find(({ rank }) => rank === 'user');
     expect(up?.metric.attributes['dsn']).toMatch(/^postgres:\/\/\*{3}@db \(\w{8}\)$/);
-    expect(up?.formerAttributes).toEqual({ dsn: 'postgres://shop:hunter2@db' });
+    expect(up?.formerAttributes).toContainEqual({ dsn: 'postgres://shop:hunter2@db' });
+  });
+
+  it('continue a masked series that was stored with or without the name of its exporter', async () => {
+    const page = 'up{peer="10.0.0.5"} 1\n';
+    const urls = await Promise.all([0, 1].map(() => startExporter((_, response) => response.end(page))));
+    const readings = await open({ exporters: urls, selected: ['up'] }).readSlow();
+    const second = readings.findLast(({ rank }) => rank === 'user');
+    const { peer, instance } = second?.metric.attributes ?? {};
+    const former = second?.formerAttributes?.map((attributes) => Object.values(attributes));
+    expect(former).toEqual([[peer], ['10.0.0.5', instance], ['10.0.0.5']]);
   });
 
   it('keep their own label "instance"', async () => {

@@ -387,8 +387,11 @@ function labelSeries(given: PrometheusSeries, source: Source, mask: LabelMask): 
   // The policy and the commands in messages name a job, so the series of `starling job` keep that name.
   const labels = given.name.startsWith(jobMetricPrefix) ? given.labels : maskLabels(given.labels, mask);
   if (labels === given.labels) return labelByExporter(given, source);
-  // A series that 0.10.0 has stored continues under the masked labels, so that the store no longer serves the written ones.
-  return { one: labelByExporter({ ...given, labels }, source).one, formerAttributes: given.labels };
+  // A series that 0.10.0 has stored continues under the masked labels, so that the store no longer serves the written
+  // labels. That release gave the exporter's name only to a series that an earlier source had too.
+  const { one, formerAttributes: masked = [] } = labelByExporter({ ...given, labels }, source);
+  const { one: written, formerAttributes: otherWritten = [] } = labelByExporter(given, source);
+  return { one, formerAttributes: [...masked, written.labels, ...otherWritten] };
 }
 
 /**
@@ -399,8 +402,8 @@ function labelByExporter(series: PrometheusSeries, { kind, name, isOneOfSeveral 
   if (kind !== 'exporter') return { one: series };
   const { labels } = series;
   const withExporter = { ...labels, [Object.hasOwn(labels, 'instance') ? 'exporter' : 'instance']: name };
-  if (isOneOfSeveral === true) return { one: { ...series, labels: withExporter }, formerAttributes: labels };
-  return { one: series, formerAttributes: withExporter };
+  if (isOneOfSeveral === true) return { one: { ...series, labels: withExporter }, formerAttributes: [labels] };
+  return { one: series, formerAttributes: [withExporter] };
 }
 
 /** A part of a histogram's buckets would mislead, and all of them would fill the sample. The store gets single buckets. */

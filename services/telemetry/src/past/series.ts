@@ -62,8 +62,8 @@ export interface RecordedValue extends MeasuredValue {
   readonly isOlderThanNode?: boolean;
   /** True if a counter has no new rate only because its program has not stated a newer total yet. */
   readonly awaitsTotal?: boolean;
-  /** A stored series of the same source with these attributes continues as this series. */
-  readonly formerAttributes?: SeriesMetric['attributes'] | undefined;
+  /** A stored series of the same source with one of these sets of attributes continues as this series. */
+  readonly formerAttributes?: readonly SeriesMetric['attributes'][] | undefined;
 }
 
 /** What one measurement lacks. */

@@ -248,7 +248,7 @@ it.each([
 it('a series continues under its new labels, also after a restart, but never as the series of another source', async () => {
   const machine = await new VirtualStore().start();
   await machine.run(2, () => [usage('db', 1, 'exporter a')]);
-  const formerAttributes = { service: 'db' };
+  const formerAttributes = [{ service: 'never-stored' }, { service: 'db' }];
   const relabelled = [
     { ...usage('of-b', 9, 'exporter b'), formerAttributes },
     { ...usage('of-a', 2, 'exporter a'), formerAttributes },

@@ -339,9 +339,10 @@ export class SeriesStore {
     const changes = { attributes: metric.attributes, source };
     const same = this.#byKey.get(keyOf(id, unit));
     if (same !== undefined) return same.entry.source === source ? same : (this.#redefine(same, changes) ?? same);
-    if (formerAttributes === undefined) return undefined;
-    const former = this.#byKey.get(keyOf(metricId({ name: metric.name, attributes: formerAttributes }), unit));
-    return former?.entry.source === source ? this.#redefine(former, changes) : undefined;
+    const former = formerAttributes
+      ?.map((attributes) => this.#byKey.get(keyOf(metricId({ name: metric.name, attributes }), unit)))
+      .find((series) => series?.entry.source === source);
+    return former && this.#redefine(former, changes);
   }
 
   #redefine(series: StoredSeries, changes: Pick<SeriesDefinition, 'attributes' | 'source'>): StoredSeries | undefined {
