@@ -28,7 +28,7 @@ export function starve(machine: Machine, { isGradual = false, longestMs = 20_000
 }
 
 /** The longest time from a fault to the message with its cause while the senders starve (docs/reference/performance.md). */
-const maxMessageDelay = '10m';
+export const maxMessageDelayMs = 600_000;
 
 interface StalledFault {
   readonly fleet: Fleet;
@@ -54,7 +54,7 @@ export async function expectToldUnderStalls(
     );
     return fleet.messages.some(({ text }) => asCause.test(text));
   };
-  await fleet.until(() => causes.every(isNamed), maxMessageDelay);
+  await fleet.until(() => causes.every(isNamed), maxMessageDelayMs);
   await fleet.run('30s');
   const falseMessages = fleet.messages.filter(({ text }) => isFalse(text, fleet));
   assert.deepEqual(falseMessages, [], fleet.describe());

@@ -3,6 +3,7 @@ import { type Finding, groupByIncident, raisesAlert } from '@starling/monitor/ap
 import { keyOf } from '../../../services/monitor/src/alerting/notifications/told-counts.ts';
 import type { Fleet } from '../rig/fleet.ts';
 import type { Delivery, WebhookBody } from '../rig/receivers.ts';
+import { maxMessageDelayMs } from '../rig/starvation.ts';
 import { Waits } from './waits.ts';
 
 /** These times count only while the receiver works and a sender runs. */
@@ -27,7 +28,7 @@ export class Beliefs {
   /** The sentence of each open alert, by the counter key of its problem. A pager's key ends with the severity. */
   readonly #open = { webhook: new Map<string, string>(), pagerduty: new Map<string, string>() };
   readonly #flapping = new Set<string>();
-  /** How long each difference between a belief and the status has lasted. */
+  /** How much of its time limit each difference between a belief and the status has used. */
   #differences = new Map<string, number>();
 
   constructor(fleet: Fleet) {
@@ -69,6 +70,7 @@ export class Beliefs {
       webhook: findings.filter(raisesAlert),
       pagerduty: incidents.flatMap(({ cause }) => (raisesAlert(cause) ? cause : [])),
     };
+    const areSendersStalling = senders.every(({ node }) => (node.process?.pausedUntilMs ?? 0) > fleet.nowMs - sampleMs);
     const before = this.#differences;
     this.#differences = new Map();
     for (const type of ['webhook', 'pagerduty'] as const) {
@@ -84,9 +86,12 @@ export class Beliefs {
       ];
       for (const [key, text] of fleet.receivers.failing.has(host) ? [] : differences) {
         const id = `${type} ${key} ${believed.has(key)}`;
-        const forMs = (before.get(id) ?? 0) + sampleMs;
-        this.#differences.set(id, forMs);
-        if (forMs === (this.#flapping.has(key) ? beliefLimits.flappingMs : beliefLimits.usualMs) + sampleMs)
+        const limitMs = this.#flapping.has(key) ? beliefLimits.flappingMs : beliefLimits.usualMs;
+        // While all senders stall, count the time more slowly, so that the limit lasts as long as the manual allows.
+        const stepMs = areSendersStalling ? (sampleMs * limitMs) / Math.max(limitMs, maxMessageDelayMs) : sampleMs;
+        const usedMs = before.get(id) ?? 0;
+        this.#differences.set(id, usedMs + stepMs);
+        if (usedMs <= limitMs && usedMs + stepMs > limitMs)
           this.errors.push(`at ${Math.round((fleet.nowMs - this.#startMs) / 1_000)} s, the ${type} ${text}`);
       }
     }
