@@ -119,8 +119,11 @@ export class Ring {
       const first = start + skipped;
       const count = intervals.findLastIndex(isWanted) + 1 - skipped;
       const blocksPosition = this.#coveragesPosition + first * coverageBlockBytes;
-      await this.#file.read(this.#position + first * rowBytes, buffer.subarray(0, count * rowBytes));
-      await this.#file.read(blocksPosition, blocks.subarray(0, count * coverageBlockBytes));
+      // On a busy machine, each step of a read waits for a thread, so the two reads wait together.
+      await Promise.all([
+        this.#file.read(this.#position + first * rowBytes, buffer.subarray(0, count * rowBytes)),
+        this.#file.read(blocksPosition, blocks.subarray(0, count * coverageBlockBytes)),
+      ]);
       for (let offset = 0; offset < count; offset++) {
         const row = unsaved.get(first + offset) ?? rowAt(buffer, blocks, offset);
         if (row !== null) visit(row, first + offset);
