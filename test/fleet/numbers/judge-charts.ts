@@ -141,21 +141,26 @@ function allowedValues(context: StepContext, truth: StepTruth, slack: Slack): Bo
   const highestPeak = isPeak ? truth.extremes.high : highestMean;
   const high = isSum && (isPeak || isMarked) ? sumOfPeaks(context, slack) : highestPeak;
   const rounding = isPeak && type === 'counter' ? series.length * eventRate : 0;
-  const mayLack = isMarked ? isSum || type === 'counter' : type === 'counter' && hasHiddenReset(context, slack);
-  const bounds = { low: mayLack ? 0 : low, high: high + rounding };
+  const hiddenRate = type === 'counter' ? eventsOfHiddenResets(context, slack) / Math.max(1, truth.sureSeconds) : 0;
+  const bounds = {
+    low: isMarked && (isSum || type === 'counter') ? 0 : Math.max(0, low - hiddenRate),
+    high: high + rounding,
+  };
   return isNamedAsMissing(context) ? withGossipResolution(bounds) : bounds;
 }
 
-/** No reader can see a reset after which the counter has passed its old total before the next read. */
-function hasHiddenReset({ series, period }: StepContext, slack: Slack): boolean {
+/** No reader can see a reset after which the counter has passed its old total before the next read. That total is lost. */
+function eventsOfHiddenResets({ series, period }: StepContext, slack: Slack): number {
   const near = widen(period, slack);
-  return series.some(({ pieces }) =>
-    pieces.some(({ from, total, value }, index) => {
+  const totals = series.flatMap(({ pieces }) =>
+    pieces.flatMap(({ from, total, value }, index) => {
       const previous = pieces[index - 1];
-      if (previous?.to !== from || total !== 0 || from < near.from || from > near.to) return false;
-      return value * storeSlack.early >= previous.total + previous.value * (from - previous.from - storeSlack.early);
+      if (previous?.to !== from || total !== 0 || from < near.from || from > near.to) return [];
+      const oldTotal = previous.total + previous.value * (from - previous.from);
+      return (value + previous.value) * storeSlack.early >= oldTotal ? oldTotal : [];
     }),
   );
+  return totals.reduce((sum, total) => sum + total, 0);
 }
 
 /**
