@@ -166,7 +166,7 @@ it('a narrow label loses the age of its value, then the name of its metric, but 
   expect(fitNote('2.99 /s · 4.6 s', 'orders', 125)).toBe('orders: 2.99 /s');
   expect([170, 104, 60].map((width) => fitNote('1.25 /s', 'open_requests', width))).toEqual([
     'open_requests: 1.25 /s',
-    'open…ests: 1.25 /s',
+    'ope…sts: 1.25 /s',
     '1.25 /s',
   ]);
 });

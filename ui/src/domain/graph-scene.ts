@@ -31,7 +31,7 @@ const maxCrossingLines = 50;
 const maxFigures = { bad: 3, band: 8 } as const;
 const figureHeight = 20;
 /** The mean width of a letter in the widest usual font. The style sheet cuts a text that is wider than that. */
-const letterWidths = { name: 7.2, note: 5.7, tag: 5.6 } as const;
+const letterWidths = { name: 7.2, note: 5.7, metric: 6.6, tag: 5.6 } as const;
 
 export function linesOf({ links, paths, placeKeys }: Mesh, folded: ReadonlySet<string>, chosen: string | null): Line[] {
   const placeOf = (id: string): string => placeKeys.get(id) ?? '';
@@ -111,7 +111,7 @@ export function fitNote(note: string, ownMetric: string | undefined, width: numb
   const whole = ownMetric === undefined ? note : `${ownMetric}: ${note}`;
   const value = whole.length * letterWidths.note > width ? note.replace(/ · .*/, '') : note;
   if (ownMetric === undefined) return value;
-  const spareLetters = Math.floor(width / letterWidths.note) - value.length - 2;
+  const spareLetters = Math.floor((width - (value.length + 2) * letterWidths.note) / letterWidths.metric);
   return spareLetters < 3 ? value : `${cutMiddle(ownMetric, spareLetters)}: ${value}`;
 }
 
