@@ -37,7 +37,7 @@ const paths: Readonly<Record<string, string>> = { arrow: 'M1 6h21m-5-3l5 3-5 3',
     </ul>
     <div class="values">
       <MetricLegend />
-      <span>Each label has this value, and its age.</span>
+      <span>Each label has this value, and how long ago it was signed.</span>
       <span v-if="hasOwnMetrics">A program shows its own metric.</span>
     </div>
     <p>
