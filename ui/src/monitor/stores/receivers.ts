@@ -43,7 +43,8 @@ export function useReceivers(): ComputedRef<ReceiverSummary | null> {
   };
   const { answer } = usePoll({
     wanted: () => failingIds.value.join(),
-    intervalMs: () => 30_000,
+    // Nodes that have just started publish their receivers some seconds later.
+    intervalMs: (_, entries: readonly SenderReceiver[]) => (entries.length === 0 ? 2_000 : 30_000),
     request: async () => (await Promise.all(failingIds.value.map(read))).flat(),
   });
   return computed(() => answer.value && summarizeReceivers(answer.value));
