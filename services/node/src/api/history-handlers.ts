@@ -62,7 +62,7 @@ async function historyOf(
   if (metric !== undefined && selection?.length === 0)
     throw new ProblemError(
       'unknown-metric',
-      `There is no history of ${metric}${node === undefined ? '' : ' for the requested node'}. History is kept for: ${mainMetrics.join(', ')}.`,
+      `There is no history of ${metric}${node === undefined ? '' : ' for the requested node'}. A new series needs about a minute. Every machine has: ${mainMetrics.join(', ')}.`,
     );
   const groups = selection === null ? await view.historyByNode(range) : [selection];
   const ids = new Set<string>();
