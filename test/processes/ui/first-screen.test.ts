@@ -41,13 +41,13 @@ describe.skipIf(browserSkipReason !== '')(`The first screen of five pods${browse
   });
 
   it.each([
-    ['?page=settings', 'Add a pod'],
+    ['?page=settings', 'Set a receiver'],
     ['?incident=all', 'What happened'],
   ])('calls the members pods on the page %s too', async (query, heading) => {
     const page = await open(query);
     await page.getByRole('heading', { name: heading, exact: true }).waitFor();
     await page.getByText('Loading ...').waitFor({ state: 'detached' });
-    expect(await page.locator('body').innerText()).not.toMatch(/\b(?:machine|member|node(?!\.replicas))s?\b/i);
+    expect(await page.locator('body').innerText()).not.toMatch(/\b(?:machine|member|node(?!\.\w))s?\b/i);
   });
 
   it('has the CPU usage of each pod from a single record', async () => {

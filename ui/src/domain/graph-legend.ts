@@ -32,7 +32,7 @@ export interface LegendFacts {
 
 const tagTexts: Readonly<Record<Tag, string>> = {
   'starts here': 'signed the record',
-  'this view': 'the node that this page asks',
+  'this view': 'sends this page its data',
   'only way': 'a group’s only way to the rest',
   TCP: 'has no QUIC connection',
   joined: 'new in the last 30 s',
