@@ -124,10 +124,14 @@ export class IncidentLog {
     this.#dropOldest();
   }
 
-  /** Replaces entries by their corrected versions, and adds ended incidents. No present finding continues an added entry. */
+  /**
+   * Replaces entries by their corrected versions, and adds the entries that this node has missed. A present finding continues
+   * an added entry only if its end is unknown, and the log has no other entry of that finding.
+   */
   adopt(incidents: readonly LoggedIncident[]): void {
     for (const incident of incidents) {
-      if (this.#byId.has(incident.id)) this.#put(incident);
+      const mayContinue = incident.outcome === 'unknown' && !this.#newestIds.has(incident.finding.key);
+      if (this.#byId.has(incident.id) || mayContinue) this.#put(incident);
       else this.#byId.set(incident.id, incident);
       if (incident.outcome !== 'open') this.onChange(incident);
     }

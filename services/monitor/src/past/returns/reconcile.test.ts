@@ -54,6 +54,25 @@ it('an end that no peer has seen stays unknown', () => {
   expect(reconcile([own], [peerWith([unfinished]), peerWith([unfinished])], restart)).toEqual([unfinished]);
 });
 
+it('an incident that has partly ended is adopted with its open victim, whose end a later round gives', () => {
+  const inIncident = (entry: LoggedIncident, role: object): LoggedIncident => ({
+    ...entry,
+    finding: { ...entry.finding, incident: shop.id, ...role },
+  });
+  const cause = inIncident(shop, { role: 'cause' });
+  const victim = inIncident(outage('blog', 2), { role: 'affected', causeKey: shop.finding.key });
+  const outcomesOf = (entries: readonly LoggedIncident[]) => entries.map(({ id, outcome }) => [id, outcome]);
+  const unrelated = { ...outage('wiki', 2), outcome: 'open' } as const;
+  const adopted = reconcile([], [peerWith([cause, { ...victim, outcome: 'open' }, unrelated])], restart);
+  expect(outcomesOf(adopted).sort()).toEqual(
+    [
+      [cause.id, 'resolved'],
+      [victim.id, 'unknown'],
+    ].sort(),
+  );
+  expect(outcomesOf(reconcile(adopted, [peerWith([cause, victim])], restart))).toEqual([[victim.id, 'resolved']]);
+});
+
 it('a node with a wrong clock gives and takes the times of the other clocks', () => {
   const ahead = { ...shop, startMs: shop.startMs + hourMs, lastMs: shop.lastMs + hourMs };
   expect(summariesOf([ahead], nowMs + hourMs, hourMs)).toEqual(summariesOf([shop], nowMs));

@@ -46,6 +46,9 @@ export function reconcile(
     ({ finding }) => finding.key,
   );
   const toldOf = new Map(logged.map((entry) => [entry, bestMatchOf(entry, toldByKey.get(entry.finding.key) ?? [])]));
+  const partlyEnded = new Set(
+    occurrences.flatMap(({ told }) => (told.outcome === 'open' ? [] : (told.finding.incident ?? []))),
+  );
   for (const { claims, told } of occurrences) {
     const alike = ownByKey.get(told.finding.key) ?? [];
     const own = alike.filter((entry) => toldOf.get(entry) === told);
@@ -58,9 +61,12 @@ export function reconcile(
     // This node may have one entry for a time in which its peers saw the finding resolve and fire again.
     const middleMs = (told.startMs + told.lastMs) / 2;
     const isLogged = own.length > 0 || alike.some(({ startMs, lastMs }) => startMs <= middleMs && middleMs <= lastMs);
-    const isMissed = !isLogged && told.outcome !== 'open' && told.startMs <= ownReturn.absence.untilMs;
+    // Adopt the open members of an incident together with its ended members, or the incident would seem to be over.
+    const isWanted = told.outcome !== 'open' || partlyEnded.has(told.finding.incident ?? '');
+    const isMissed = !isLogged && isWanted && told.startMs <= ownReturn.absence.untilMs;
     const isNewId = !changed.has(told.id) && !logged.some(({ id }) => id === told.id);
-    if (isMissed && !isOwnCut && isNewId && isConfirmed(told, claims, peers, ownReturn)) changed.set(told.id, told);
+    if (isMissed && !isOwnCut && isNewId && isConfirmed(told, claims, peers, ownReturn))
+      changed.set(told.id, told.outcome === 'open' ? { ...told, outcome: 'unknown' } : told);
   }
   return [...changed.values()].map((entry) => {
     const incident = incidentIds.get(entry.finding.incident ?? '');
