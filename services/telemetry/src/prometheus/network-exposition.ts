@@ -223,8 +223,9 @@ class Page {
     for (const { snapshot, owner, isCurrent } of this.#snapshots) {
       const metrics = snapshot.metrics();
       const { series: count } = sizeOfMetrics(metrics);
-      const becomesLong = snapshotSeries < longLoopSeries && (snapshotSeries += count) >= longLoopSeries;
-      if (becomesLong && beginLongLoop) longLoop.defer(beginLongLoop());
+      const wasShort = snapshotSeries < longLoopSeries;
+      snapshotSeries += count;
+      if (wasShort && snapshotSeries >= longLoopSeries && beginLongLoop) longLoop.defer(beginLongLoop());
       // A gauge is out of date when its member has gone, but Prometheus may still lack the end of a counter.
       const series = metrics
         .values()

@@ -225,7 +225,8 @@ export class SeriesStore {
   #survey(nowMs: number): number {
     const elapsedMs = Math.min(nowMs - (this.#surveyedAtMs ?? nowMs), minuteMs);
     this.#surveyedAtMs = nowMs;
-    return (this.#surveyedSeconds = elapsedMs / 1_000);
+    this.#surveyedSeconds = elapsedMs / 1_000;
+    return this.#surveyedSeconds;
   }
 
   #noteGaps(
