@@ -196,7 +196,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   }
 
   #receiveDatagram(): number | null {
-    // A call with a buffer costs several times more, because the library releases the buffer in a later turn.
+    // Avoid a call with a buffer, which the library must release in a later turn of the event loop.
     if (this.native.dgramRecvQueueLen() === 0) return null;
     try {
       return this.native.dgramRecv(scratch);
