@@ -1,8 +1,9 @@
 #!/bin/sh
-//bin/sh -c :; if [ "$1" = job ]; then starling_node=node starling_script=$(readlink -f "$0"); . "${starling_script%/*}/job.sh"; fi; exec node "$0" "$@"
+//bin/sh -c :; if [ "$1" = job ]; then starling_node=node starling_script=$(readlink -f "$0"); . "${starling_script%/*}/job.sh"; fi; exec node --max-semi-space-size=4 "$0" "$@"
 /**
  * The command `starling`, which runs the bundle of the command line. The line above is a comment for Node.js, and a command
- * for the shell, which must wrap a job before Node.js starts (job.sh).
+ * for the shell, which must wrap a job before Node.js starts (job.sh). The shell also limits V8's young generation, as
+ * the images and the packages do: V8 reads that flag only at the start of the process.
  */
 import './require-node.mjs';
 import { existsSync } from 'node:fs';

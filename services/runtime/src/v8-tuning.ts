@@ -5,7 +5,8 @@
  * memory and CPU time than they save. A node in a large network needs the quick compilers and the large young generation.
  * TurboFan pays only while a node is busy, as in a join or with a huge exporter: otherwise it keeps compiling functions
  * that run once a minute. A node needs the compilers alone for a chart of many series. The node sets the flags itself, so
- * that they apply however it is started.
+ * that they apply however it is started. The exception is `--max-semi-space-size`, which V8 reads only at the start of
+ * the process, so the `starling` command, the images and the systemd units pass that flag to Node.js.
  */
 import { setFlagsFromString } from 'node:v8';
 

@@ -1,5 +1,5 @@
 /** Mistakes on the command line: one message and an exit code, but no stack trace. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -93,6 +93,13 @@ describe('A command', () => {
       0,
       expect.stringMatching(/^--dir [^]*\nSettings, [^]*--trust-dir, STARLING_TRUST_DIR/),
     ]);
+  });
+
+  it("that starts a node through the npm package's launcher limits V8's young generation", () => {
+    const printFlags = '--import=data:text/javascript,console.log(process.execArgv.join())';
+    const env = { PATH: process.env['PATH'], NODE_OPTIONS: printFlags };
+    const output = execFileSync(starling, ['node', '--help'], { env, encoding: 'utf8' });
+    expect(output).toMatch(/^--max-semi-space-size=4\n--dir /);
   });
 
   it('to a tunnel that closes each connection at once is explained', async () => {
