@@ -60,7 +60,7 @@ function watchedIn(all: readonly KubernetesObject[]): string[] {
     Nodes: isOn('DAEMON_SET') && lists('nodes'),
     workloads: isOn('WORKLOADS') && lists('deployments'),
     sites: isOn('ENTRANCES') && lists('ingresses') && reachesPods && hasChecks,
-    'metrics of pods': reachesPods,
+    'metrics of pods': isOn('WORKLOADS') && lists('pods') && reachesPods,
     checks: hasChecks,
     'cluster DNS': isOn('KUBERNETES_DOMAIN'),
     disks: isOn('HOST_ROOT'),
@@ -138,10 +138,15 @@ describe.skipIf(helmSkipReason !== '')(`what the nodes watch${helmSkipReason}`, 
       expect(watchedIn(objects([...production, '--values', `${chart}/ci/${file}.yaml`])), file).toEqual(everything);
   });
 
+  it('lacks the metrics of pods with the values of the first installation, and a gap says so', () => {
+    const environment = environmentOf(nodesIn(objects(['--values', join(chart, 'values-pods.yaml')])));
+    expect(environment['STARLING_CHART_GAPS']).toContain('metrics of pods: node.kind=StatefulSet');
+  });
+
   it('is in the notes if a value leaves something out', () => {
     expect(notes()).not.toContain('unwatched');
     expect(notes(['--set', 'node.consumers=false,node.nodeSelector.pool=a'])).toMatch(
-      /node\.consumers=false: workloads, sites, containers\n +node\.nodeSelector: machines that get no pod/,
+      /node\.consumers=false: workloads, sites, containers, metrics of pods\n +node\.nodeSelector: machines that get no pod/,
     );
   });
 

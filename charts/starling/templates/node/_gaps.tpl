@@ -62,7 +62,7 @@ value, and fails if something is lost that this list does not name.
 {{- define "starling.gaps" -}}
 {{- $node := .Values.node -}}
 {{- $rows := list -}}
-{{- range $subject := list (list "Nodes" "Machines") (list "workloads" "Workloads") (list "sites" "Entrances") (list "checks" "Checks") (list "cluster DNS, Services" "ClusterProbes") (list "disks" "HostAccess") (list "calls" "HostAccess") (list "containers" "Containers") -}}
+{{- range $subject := list (list "Nodes" "Machines") (list "workloads" "Workloads") (list "sites" "Entrances") (list "checks" "Checks") (list "cluster DNS, Services" "ClusterProbes") (list "disks" "HostAccess") (list "calls" "HostAccess") (list "containers" "Containers") (list "metrics of pods" "Workloads") -}}
 {{- $rows = append $rows (list (first $subject) (include (print "starling.whyNo" (last $subject)) $)) -}}
 {{- end -}}
 {{- if include "starling.watchesWorkloads" . -}}
