@@ -110,7 +110,8 @@ async function fetchScope(api: MonitorClient): Promise<string | null> {
   const coverage = await api.ask('getCoverage').catch(() => null);
   if (coverage === null) return null;
   const count = countGaps(coverage);
-  const notice = coverage.messages.senders === 0 ? ' No machine sends notifications.' : '';
+  const { senders, text } = coverage.messages;
+  const notice = senders === 0 ? ` ${printable(text).replace(/^no /, 'No ')}.` : '';
   return `Watched: ${coverage.watched.join(', ')}. ${count === 0 ? '' : '"starling doctor" lists '}${describeGapCount(count, coverage.isStarting)}.${notice}`;
 }
 

@@ -76,6 +76,14 @@ it('the line of the scope names what is watched, what is not, and that nobody is
   );
 });
 
+it('a network of pods and a program says that no pod sends notifications', () => {
+  const pod = { labels: { 'starling.replica': 'true' } };
+  const coverage = coverageOf({ machine: pod, peer: pod, client: { labels: { 'starling.mode': 'library' } } });
+  const { messages, gaps } = coverage.describe();
+  expect([messages.text, gaps[0]?.text]).toEqual(['no pod sends notifications', 'no pod sends notifications']);
+  expect(coverage.scope().text).toMatch(/ No pod sends notifications\.$/);
+});
+
 it('losses with one reason are one finding, and a loss of an earlier day is another finding', () => {
   const records = [
     published(blindSpotsKind, [lost, { ...lost, what: 'mounts' }], [machineId, peerId]),

@@ -4,6 +4,7 @@ import {
   dayMs,
   formatCount,
   formatRoundSpan,
+  isProgram,
   isReplica,
   listOf,
   type NodeStatus,
@@ -149,7 +150,7 @@ export class Coverage {
       ...countedIfAny(this.#sites.gaps.length + this.#sites.omitted, 'declared site'),
       hasChecks ? 'the answers of services without a check' : 'what services answer (no checks)',
     ];
-    const notice = senders === 0 ? ' No machine sends notifications.' : '';
+    const notice = senders === 0 ? ` No ${this.#nodeNoun} sends notifications.` : '';
     const text = `Watched: ${this.#watched().join(', ') || 'whether the replicas report'}. Not watched: ${unwatched.join(', ')}.${notice}`;
     return { asOf, ports, mounts, checks, senders, text };
   }
@@ -174,6 +175,15 @@ export class Coverage {
 
   get #checkCount(): number {
     return this.#sources.policy()?.checks.length ?? 0;
+  }
+
+  /** The word for the nodes, such as `machine` or `pod`. Programs do not count, because they send no notifications. */
+  get #nodeNoun(): string {
+    return nounOfMembers(this.#view.nodes.filter((node) => isPresent(node) && !isProgram(node)));
+  }
+
+  get #noSenderText(): string {
+    return `no ${this.#nodeNoun} sends notifications`;
   }
 
   /** A node that only calls a heartbeat names an empty list of receivers. */
@@ -208,12 +218,12 @@ export class Coverage {
       return [{ ...gapOf('messages', null, 'senders-unheard', { sinceMs }), state: 'failing' }];
     }
     if (this.#senders.length > 0 || this.#sources.findings().some(({ cause }) => cause === 'no-sender')) return [];
-    return [{ ...gapOf('messages', null, 'no-receiver'), state: 'failing' }];
+    return [{ ...gapOf('messages', null, 'no-receiver', { text: this.#noSenderText }), state: 'failing' }];
   }
 
   #messages(findings: readonly Finding[]): CoverageResponse['messages'] {
     const senders = this.#senders;
-    if (senders.length === 0) return { senders: 0, receivers: [], text: 'no machine sends notifications' };
+    if (senders.length === 0) return { senders: 0, receivers: [], text: this.#noSenderText };
     const receivers = [...new Set(senders.flatMap((id) => this.#view.record(receiversKind, id) ?? []))]
       .map(printable)
       .sort();
