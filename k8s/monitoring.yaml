@@ -1014,7 +1014,7 @@ spec:
             severity: '{{ $labels.severity }}'
           annotations:
             summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-            description: "Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical."
+            description: "Look for the failing paths in the reverse proxy's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical."
         - alert: StarlingRequestsRejected
           expr: "max by (namespace, node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (\n  starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",quiet=\"false\",cause=\"requests-rejected\"}\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"key-shared\"} and on () ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingIdentityMisused\"})\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"certificate-expiring\"} and on (namespace, id) (\n    starling:target_node:timestamp{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\"}\n    and on (namespace, pod) ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingCertificateExpires\",alertstate=\"firing\"})))"
           for: 1m
@@ -1022,7 +1022,7 @@ spec:
             severity: '{{ $labels.severity }}'
           annotations:
             summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-            description: "Look for these statuses in the router's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
+            description: "Look for these statuses in the reverse proxy's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
         - alert: StarlingRequestsSlow
           expr: "max by (namespace, node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (\n  starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",quiet=\"false\",cause=\"requests-slow\"}\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"key-shared\"} and on () ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingIdentityMisused\"})\n  unless (starling_finding{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",cause=\"certificate-expiring\"} and on (namespace, id) (\n    starling:target_node:timestamp{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\"}\n    and on (namespace, pod) ALERTS{namespace=\"starling\",pod=~\"starling-([0-9]+|[a-z0-9]{5}|network|ui-.*)\",alertname=\"StarlingCertificateExpires\",alertstate=\"firing\"})))"
           for: 1m

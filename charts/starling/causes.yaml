@@ -370,10 +370,10 @@ policy-doubtful:
   advice: Correct the item that the finding names. `starling apply <file> --dry-run` lists all doubts.
 requests-failing:
   alert: StarlingRequestsFailing
-  advice: Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
+  advice: Look for the failing paths in the reverse proxy's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
 requests-rejected:
   alert: StarlingRequestsRejected
-  advice: "Look for these statuses in the router's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
+  advice: "Look for these statuses in the reverse proxy's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
 requests-slow:
   alert: StarlingRequestsSlow
   advice: Look at the load of the application, and at what it waits for.

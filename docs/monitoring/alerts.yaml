@@ -1848,7 +1848,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
+          description: Look for the failing paths in the reverse proxy's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
       - alert: StarlingRequestsRejected
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -1862,7 +1862,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: "Look for these statuses in the router's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
+          description: "Look for these statuses in the reverse proxy's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
       - alert: StarlingRequestsSlow
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (

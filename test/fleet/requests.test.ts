@@ -258,7 +258,7 @@ it("long requests warn nobody, and one site's slow answers hide neither its own 
   await expectTexts(fleet, '5m', /^\w+: requests to blog on web-1 are failing/);
 });
 
-it('one message says that a site answers at its router but not at its public address, and only if that is so', async () => {
+it('one message says that a site answers at its reverse proxy but not at its public address, and only if that is so', async () => {
   const prepare = (machine: Machine): void =>
     void countRequests(machine, 'nginx', { 'shop.example': { perSecond: 0 } });
   const fleet = await Fleet.start({
@@ -269,11 +269,15 @@ it('one message says that a site answers at its router but not at its public add
     warmUp: '3m',
   });
   fleet.network.aliases.set('shop.example', 'db-1');
-  await expectTexts(fleet, '2m', /^Critical: shop is down.*answers at its router, but not at its public address/);
+  await expectTexts(
+    fleet,
+    '2m',
+    /^Critical: shop is down.*answers at its reverse proxy, but not at its public address/,
+  );
   fleet.network.aliases.set('shop.example', 'web-1');
   await expectTexts(fleet, '12m', /^Resolved: shop works again/);
   fleet.machine('web-1').service('nginx').failureShare = 1;
-  await expectTexts(fleet, '3m', /^Critical: shop is down(?!.*(answers at its router|the site shop))/s);
+  await expectTexts(fleet, '3m', /^Critical: shop is down(?!.*(answers at its reverse proxy|the site shop))/s);
 });
 
 it('a log that nginx writes every five minutes has no value in between, and its failures are a message', async () => {

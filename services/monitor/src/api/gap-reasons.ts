@@ -96,7 +96,7 @@ const table = {
     class: 'obstacle',
     text: 'connections to its pods fail, so the requests skip it',
     remedy:
-      "Open the ports of the router's pods between all machines, and admit Starling's pods in its NetworkPolicy (docs/operate/kubernetes.md).",
+      "Open the ports of the reverse proxy's pods between all machines, and admit Starling's pods in its NetworkPolicy (docs/operate/kubernetes.md).",
   },
   'requests-need-logs': {
     class: 'obstacle',
@@ -150,23 +150,25 @@ const table = {
     class: 'fault',
     text: 'its counts cannot be read',
     remedy:
-      "Let the node read the router's configuration and log, or reach its metrics. `STARLING_REQUESTS_FROM` names another source (docs/monitor/sites.md).",
+      "Let the node read the reverse proxy's configuration and log, or reach its metrics. `STARLING_REQUESTS_FROM` names another source (docs/monitor/sites.md).",
   },
   'requests-uncounted': {
     class: 'fault',
-    text: "the router's counts lack Starling's own probes",
+    text: "the reverse proxy's counts lack Starling's own probes",
     remedy:
-      'After a rotation, let the server reopen its log, as with `nginx -s reopen`. Otherwise let the router log or count the requests to the site (docs/monitor/sites.md).',
+      'After a rotation, let the server reopen its log, as with `nginx -s reopen`. Otherwise let the reverse proxy log or count the requests to the site (docs/monitor/sites.md).',
   },
   'requests-shared': {
     class: 'obstacle',
     text: 'its requests are counted together with a closed site',
-    remedy: 'Let the router count each site apart, as with an `access_log` for each site (docs/monitor/sites.md).',
+    remedy:
+      'Let the reverse proxy count each site apart, as with an `access_log` for each site (docs/monitor/sites.md).',
   },
   'requests-unattributed': {
     class: 'obstacle',
     text: 'no site is known for its counter',
-    remedy: 'Add a check of each important path. A later release of Starling may know the names that the router uses.',
+    remedy:
+      'Add a check of each important path. A later release of Starling may know the names that the reverse proxy uses.',
   },
   'no-machine-access': {
     class: 'obstacle',
@@ -380,7 +382,7 @@ const table = {
   'site-router-shared': {
     class: 'obstacle',
     isClosedByCheck: true,
-    text: 'another namespace claims the host and path too, so the requests skip the router',
+    text: 'another namespace claims the host and path too, so the requests skip the reverse proxy',
     remedy: "Add a check of the site's public address, or narrow the other namespace's rule.",
   },
   'site-unread-kind': {
@@ -451,8 +453,8 @@ const table = {
   },
   'site-no-router': {
     class: 'fault',
-    text: 'no router listens at port 80 or 443 of the machine',
-    remedy: 'Start the router, or label the container with `starling.entrance: "off"`.',
+    text: 'no reverse proxy listens at port 80 or 443 of the machine',
+    remedy: 'Start the reverse proxy, or label the container with `starling.entrance: "off"`.',
   },
   'site-not-listening': {
     class: 'fault',

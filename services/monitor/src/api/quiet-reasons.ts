@@ -226,7 +226,7 @@ const table = {
   },
   'visitors-are-served': {
     class: 'harmless',
-    sentence: "The site refuses Starling's request, but its router counts good answers to visitors as before.",
+    sentence: "The site refuses Starling's request, but its reverse proxy counts good answers to visitors as before.",
     remedy: "Let the site's access rules and the firewall admit the machines that probe it.",
   },
   'no-change-before': {

@@ -16,7 +16,7 @@ export const signs = ['failed', 'left', 'slow'] as const;
 export type Sign = (typeof signs)[number];
 
 /**
- * - `missing`: the router has given no counts for two minutes.
+ * - `missing`: the reverse proxy has given no counts for two minutes.
  * - `learning`: what is usual is not known yet. Only a plainly bad share opens an alarm.
  * - `calm`: there is no sign of a fault, but the requests are too few or too different to prove that visitors are served.
  * - `usual`: visitors get good answers as before.
@@ -53,13 +53,13 @@ export interface Rise extends Omit<Alarm, 'sign' | 'isCritical'> {
   readonly untilMs: number;
 }
 
-/** What one counter of a router says. A counter stands for a site, for a backend, or for several sites that share a log. */
+/** One counter of a reverse proxy. A counter stands for a site, for a backend, or for several sites that share a log. */
 export interface CountedRequests {
   /** Such as `shop.example`, the backend `shop`, or `blog.example and shop.example`. */
   readonly name: string;
   /** The entrances and checks whose requests are among the counted requests. */
   readonly sites: readonly string[];
-  /** The router's unit or container. Empty for a pod, and for a source that the owner has named. */
+  /** The reverse proxy's unit or container. Empty for a pod, and for a source that the owner has named. */
   readonly unit: string;
   readonly state: (typeof states)[number];
   /** The length of the recent time that the following counts cover. */
@@ -72,7 +72,7 @@ export interface CountedRequests {
   readonly slow: number;
   /** The mean duration of the requests. */
   readonly meanMs: number;
-  /** The duration from which an answer is slow. It is 0 if the router tells only a mean, or no duration at all. */
+  /** The duration from which an answer is slow. It is 0 if the reverse proxy tells only a mean, or no duration. */
   readonly slowAfterMs: number;
   /** The usual share of each kind of bad answer. */
   readonly usual: Readonly<Record<Sign, number>>;
@@ -86,7 +86,7 @@ export interface CountedRequests {
   readonly rise?: Rise;
   /** The usual shares of client errors and redirects, once the counter has learned both. */
   readonly usualOfRises?: RiseShares;
-  /** True for the counter of the answers that a router has given by itself. */
+  /** True for the counter of the answers that a reverse proxy has given by itself. */
   readonly isOfRouter?: boolean;
 }
 
@@ -178,7 +178,8 @@ export const requestCountsKind: RecordKind<RequestCounts> = {
   shrinks: firstItemsOf('the requests of some sites', 'counters'),
   isEmpty: ({ counters }) => counters.length === 0,
   showsFault: ({ counters }, previous) => alarmsIn(counters).length > alarmsIn(previous?.counters ?? []).length,
-  summary: 'The requests, failures and slow answers that the routers of the machine have counted for each site.',
+  summary:
+    'The requests, failures and slow answers that the reverse proxies of the machine have counted for each site.',
   examples: [
     { atMs: 0, counters: [] },
     {

@@ -93,7 +93,7 @@ function adviceOnChecks({ uncheckedSites }: CoverageResponse, place: PolicyPlace
   const shown = showsAll ? uncheckedSites : uncheckedSites.slice(0, maxAdvisedChecks);
   if (shown.length === 0) return [];
   return [
-    '  Starling requests each site at its router. A check of the public name also finds faults of DNS, a CDN or a firewall.',
+    '  Starling requests each site at its reverse proxy. A check of the public name also finds faults of DNS, a CDN or a firewall.',
     ...linesOfSteps(shown.map((check) => stepOfCheck(check, place))),
     ...(shown.length < uncheckedSites.length
       ? [`  ... and ${uncheckedSites.length - shown.length} more with --all`]

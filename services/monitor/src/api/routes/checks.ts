@@ -49,7 +49,7 @@ const requests = object({
   sharedWith: {
     type: 'array',
     items: { type: 'string' },
-    description: 'The other sites whose requests the router counts together with these requests',
+    description: 'The other sites whose requests the reverse proxy counts together with these requests',
   },
   time: { type: 'string', format: 'date-time', description: 'End of the five minutes that the figures cover' },
   text: { type: 'string', description: 'Such as `last 5 min: 180 requests a minute, 0.2 % fail, 42 ms on average`' },
@@ -112,7 +112,7 @@ const check = object(
     },
     requests: {
       ...requests,
-      description: 'The real requests, if a router counts them',
+      description: 'The real requests, if a reverse proxy counts them',
     },
     timeline: {
       type: 'array',

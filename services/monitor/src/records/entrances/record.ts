@@ -78,7 +78,7 @@ export interface Entrance {
   readonly usual: (typeof usualAnswers)[number];
   readonly hadValidCertificate: boolean;
   readonly state: (typeof entranceStates)[number];
-  /** The counters of a cluster's router that have the entrance's requests (counter-tags.ts). */
+  /** The counters of a cluster's reverse proxy that have the entrance's requests (counter-tags.ts). */
   readonly counterTags?: readonly number[];
 }
 
@@ -259,9 +259,9 @@ function keepListed(list: EntranceList, count: number): EntranceList {
  * `pasts` has the start and the `loss` of each site of `unwatched`. In a cluster, a note or a loss counts if two
  * probers have it.
  *
- * `counterTags` has a list of hashes for each entrance. Each is the 32-bit FNV-1a hash of a name under which a router
- * counts the entrance's requests, with one hyphen for each run of punctuation. A hash counts if most of the probers
- * that list hashes have it.
+ * `counterTags` has a list of hashes for each entrance. Each is the 32-bit FNV-1a hash of a name under which a
+ * reverse proxy counts the entrance's requests, with one hyphen for each run of punctuation. A hash counts if most of
+ * the probers that list hashes have it.
  * @see EntranceList, Entrance, usualAnswers, excuses, entranceStates, EntranceNotes, UnwatchedSite
  */
 export const entrancesKind: RecordKind<EntranceList> = {

@@ -41,7 +41,7 @@ export const checkKinds: FindingKinds = {
     endsWithCheck: true,
     phrases: ['can no longer be reached by Starling', 'can no longer be reached by Starling'],
     meaning:
-      "Starling requests the backend of an entrance directly, because the request cannot pass the router, and gets no access. Nothing else shows a fault, so a NetworkPolicy or a service mesh may admit only the router. The finding becomes an outage if the backend's Service has no ready pod.",
+      "Starling requests the backend of an entrance directly, because the request cannot pass the reverse proxy, and gets no access. Nothing else shows a fault, so a NetworkPolicy or a service mesh may admit only the reverse proxy. The finding becomes an outage if the backend's Service has no ready pod.",
     advice:
       "Visit the site. If it works, admit Starling's pods to the backend. Or add a check of the public address with `starling check add`, and annotate the route with `starling.entrance=off`.",
   },

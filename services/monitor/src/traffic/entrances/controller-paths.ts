@@ -131,7 +131,7 @@ export class ControllerPaths {
   }
 }
 
-/** The record of the blind spots has room for 48 bytes. */
+/** The record of the blind spots has room for 48 bytes. Nodes of all releases compare this subject: keep its words. */
 function subjectOf(controller: string): string {
   return `router ${controller}`.slice(0, 48);
 }

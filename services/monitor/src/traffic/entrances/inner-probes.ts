@@ -84,6 +84,6 @@ export function withInnerProbes(
     const pair = finding.cause === 'check-down' ? pairs.find(([outer]) => outer.check.name === check) : undefined;
     if (pair === undefined || !answersOnlyInside(...pair, view)) return finding;
     const address = pair[0].check.headers?.['host'] === undefined ? 'its public address' : 'the checked address';
-    return withClause(finding, `the site answers at its router, but not at ${address}`);
+    return withClause(finding, `the site answers at its reverse proxy, but not at ${address}`);
   });
 }

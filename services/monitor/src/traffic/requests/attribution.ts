@@ -158,6 +158,7 @@ export class KnownSites {
     { hosts, backend, isOfRouter }: CounterLabel,
     namesakes: readonly Router[] = [],
   ): Attribution | null {
+    // The name is part of a finding's id, which nodes of all releases compare, so its wording is fixed.
     if (isOfRouter === true) return { name: `the router ${router.name}`, sites: [], isOfRouter };
     if (backend !== undefined)
       return router.isPod ? this.#ofService(backend) : this.#ofBackend(router, backend, namesakes);

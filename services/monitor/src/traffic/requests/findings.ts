@@ -80,7 +80,7 @@ function findingOf(group: Group, view: FinderView): FindingDraft {
   const { cause, state, end } = wordings[first.sign];
   const { text, detail } = wordsOf(group[0], requests, bad);
   const hasSeveralHosts = new Set(sites.map((site) => site.replace(/[/:@].*/, ''))).size > 1;
-  const sharing = hasSeveralHosts ? 'the router counts these sites together' : '';
+  const sharing = hasSeveralHosts ? 'the reverse proxy counts these sites together' : '';
   const acceptance = `after ${formatRoundSpan(riseAcceptedAfterMs / 1_000)}, this share counts as usual`;
   return {
     subject: { type: 'network', nodes, name },

@@ -93,7 +93,8 @@ export class MachineRouters implements RouterFinder {
   }
 
   #findGap(workloads: readonly Workload[], routers: readonly Router[]): SearchGap | null {
-    if (routers.length > maxRouters) return { reason: 'limit', text: `a node reads at most ${maxRouters} routers` };
+    if (routers.length > maxRouters)
+      return { reason: 'limit', text: `a node reads at most ${maxRouters} reverse proxies` };
     if (!workloads.some(({ pathName }) => isContainerUnit(pathName))) return null;
     // Only the name of its program shows a router in a container. The mount option hidepid hides process 1 too.
     const seesProcesses = (orUnknown(() => this.#machine.read('/proc/1/stat')) ?? '') !== '';

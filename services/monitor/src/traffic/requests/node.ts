@@ -181,7 +181,7 @@ class Counting {
       this.#hasHadRouter || this.#scope !== hostScope || this.#stepCount++ % machine.pace(searchSteps) === 0;
     if (isSearching) this.#found = (await this.#finder?.find()) ?? this.#found;
     const gap = this.#finder?.gap;
-    noteBlindSpot(context, 'real requests of some routers', gap?.text ?? null, gap?.reason);
+    noteBlindSpot(context, 'real requests of some reverse proxies', gap?.text ?? null, gap?.reason);
     const routers = withNamedSources(this.#found, context.settings.requestsFrom ?? [], context);
     this.#hasHadRouter ||= routers.some(({ plan }) => plan.type !== 'none');
     let sitesAtStart: KnownSites | undefined;

@@ -107,7 +107,7 @@ describe('the search for routers', () => {
 
   it('has a gap beyond its limit', async () => {
     expect(await search(32, false)).toEqual([32, undefined]);
-    expect(await search(33, false)).toEqual([32, 'a node reads at most 32 routers']);
+    expect(await search(33, false)).toEqual([32, 'a node reads at most 32 reverse proxies']);
   });
 
   it('has a gap if hidepid hides the programs of containers', async () => {

@@ -13,7 +13,11 @@ const unknownMs = 3 * 60_000;
 const maxSitesLength = 200;
 
 const measures = [
-  { count: 'requests', name: 'requests', help: 'Requests to a site that the routers of this machine have counted' },
+  {
+    count: 'requests',
+    name: 'requests',
+    help: 'Requests to a site that the reverse proxies of this machine have counted',
+  },
   {
     count: 'failed',
     name: 'failed_requests',
@@ -22,7 +26,7 @@ const measures = [
   {
     count: 'slow',
     name: 'slow_requests',
-    help: 'Requests to a site that took over a second, where the router tells that',
+    help: 'Requests to a site that took over a second, where the reverse proxy tells that',
   },
 ] as const;
 
