@@ -171,11 +171,16 @@ class RecordColumns {
     for (const id of streamedMetrics) columns.values[id]?.push(node.values[id] ?? null);
   }
 
-  /** Adds one value of a program. A program may have 128 series, and all of them would make the stream large. */
+  /**
+   * Adds one value of a program. A program may have 128 series, and all of them would make the stream large. A histogram or
+   * a summary gives its `_count`, because the rate of its `_sum` tells a reader nothing.
+   */
   addFirstMetric(program: NodeId, values: NodeSummary['values']): void {
     const ids = Object.keys(values);
-    const id = ids.find((metric) => !runtimeMetric.test(metric)) ?? ids[0];
-    if (id === undefined) return;
+    const first = ids.find((metric) => !runtimeMetric.test(metric)) ?? ids[0];
+    if (first === undefined) return;
+    const countId = first.replace(/^([^{]*)_sum\b/, '$1_count');
+    const id = Object.hasOwn(values, countId) ? countId : first;
     const column = (this.#programs[id] ??= { node: [], value: [] });
     column.node.push(this.#numberOf(program));
     column.value.push(values[id] ?? null);

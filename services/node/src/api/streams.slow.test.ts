@@ -103,11 +103,17 @@ describe('a stream', () => {
     expect(last(socket).events).toHaveLength(2);
   });
 
-  it('carries one value of each program: the first that is no default metric of prom-client', async () => {
+  it.each([
+    ['the first that is no default metric of prom-client', ['process_open_fds', 'queue', 'orders'], 'queue'],
+    [
+      'the count of a histogram, and not its sum',
+      ['job_seconds_sum', 'job_seconds_count', 'queue'],
+      'job_seconds_count',
+    ],
+    ['a sum that belongs to no histogram', ['process_open_fds', 'order_sum', 'queue'], 'order_sum'],
+  ])('carries one value of each program: %s', async (_title, names, carried) => {
     const fixture = createView();
-    const metrics = ['process_open_fds', 'queue', 'orders'].map(
-      (name) => ({ name, attributes: {}, unit: '1', type: 'gauge', exponent: 0 }) as const,
-    );
+    const metrics = names.map((name) => ({ name, attributes: {}, unit: '1', type: 'gauge', exponent: 0 }) as const);
     const publish = (origin: NodeId, labels: Record<string, string>): void => {
       const descriptor = { name: 'shop', version: '1', labels, metrics, slowMetrics: [] };
       const sample = { descriptorSequence: 1, multiples: [20, 7, 300] };
@@ -118,7 +124,9 @@ describe('a stream', () => {
     await streams.close();
     streams = new Streams(fixture.view, undefined, 'starling', { now });
     const { nodes, records } = first(connect());
-    expect(records.programs).toEqual({ queue: { node: [nodes.find(({ id }) => id === third)?.number], value: [7] } });
+    expect(records.programs).toEqual({
+      [carried]: { node: [nodes.find(({ id }) => id === third)?.number], value: [7] },
+    });
   });
 
   it('causes no frames before its first client connects', () => {

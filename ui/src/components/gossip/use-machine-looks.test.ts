@@ -32,15 +32,19 @@ it.each([
   expect(looks?.value.get(idOf(0))?.tags).toEqual(['this view']);
 });
 
-it('a program shows the rate of its own counter by name, while the machines keep the chosen metric', async () => {
+it.each([
+  ['orders_total', 'orders'],
+  ['job_duration_seconds_count', 'job'],
+  ['reply_bytes_count', 'reply_bytes_count'],
+])('a program shows the rate of %s as "%s", while the machines keep the chosen metric', async (counter, ownMetric) => {
   const labels = { 'starling.mode': 'library' };
   const shopAt = (second: number) => nodeOf(1, { labels, values: {}, sampleTime: `2026-11-24T12:00:0${second}.000Z` });
   const withOrders = <Message extends Pick<SnapshotMessage, 'records'>>(message: Message, orders: number): string => {
-    const programs = { orders_total: { node: message.records.node.slice(-1), value: [orders] } };
+    const programs = { [counter]: { node: message.records.node.slice(-1), value: [orders] } };
     return JSON.stringify({ ...message, records: { ...message.records, programs } });
   };
   const cpu = 'system.cpu.utilization';
-  const metrics = { [cpu]: metricOf(cpu), orders_total: metricOf('orders_total', { type: 'counter' }) };
+  const metrics = { [cpu]: metricOf(cpu), [counter]: metricOf(counter, { type: 'counter' }) };
   const snapshot = snapshotOf([nodeOf(0), shopAt(0)], { metrics });
   const mesh = meshOf({ view: viewOfSnapshot(snapshot, 0), reports: [], gossiped: null, sides: [] });
   const places = computed(() => mesh.places);
@@ -50,7 +54,7 @@ it('a program shows the rate of its own counter by name, while the machines keep
   rig.receive(withOrders(snapshot, 10));
   rig.receive(withOrders(changesOf({ nodes: [shopAt(2)] }), 16));
   await vi.advanceTimersByTimeAsync(2_000);
-  expect(looks?.value.get(idOf(1))).toMatchObject({ ownMetric: 'orders', note: '3 /s', style: { fill: null } });
+  expect(looks?.value.get(idOf(1))).toMatchObject({ ownMetric, note: '3 /s', style: { fill: null } });
   expect(looks?.value.get(idOf(0))).not.toHaveProperty('ownMetric');
   expect(rig.network.metric.value?.id).toBe(cpu);
 });

@@ -42,6 +42,8 @@ interface DrawnValues {
   readonly own: readonly [id: string, value: number | null] | undefined;
 }
 
+/** A label shows the rate of a counter, so `orders_total` reads `orders`, and `job_duration_seconds_count` reads `job`. */
+const counterSuffix = /_total$|_(?:duration|latency)(?:_seconds|_milliseconds)?_count$/;
 const joinedMs = 30_000;
 /** Fewer colours spare most redraws, because a small change of a value then leaves the canvas as it is. */
 const colourSteps = 12;
@@ -57,8 +59,7 @@ function ownNumberOf(
   const [id, value] = own ?? ['', null];
   const info = metrics.get(id);
   if (info === undefined) return null;
-  // The value of a counter is its rate, so the name loses its `_total`.
-  const name = info.type === 'counter' ? info.name.replace(/_total$/, '') : info.name;
+  const name = info.type === 'counter' ? info.name.replace(counterSuffix, '') : info.name;
   // The label has little room, and its first line already has the program's name.
   const prefix = `${known.node.name}_`;
   return {
