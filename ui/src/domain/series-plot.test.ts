@@ -7,6 +7,7 @@ import {
   changeOf,
   croppedSeries,
   datedSeries,
+  describeEmptyPeriod,
   describeLastStep,
   linkPeriodOf,
   perMinute,
@@ -43,6 +44,11 @@ const response: SeriesResponse = {
 };
 const plotOf = (changed: Partial<SeriesResponse>, threshold: number | null = null): ReturnType<typeof plotOfSeries> =>
   plotOfSeries(datedSeries({ ...response, ...changed }, period, period.toMs), '', { threshold, bands: [], ticks: [] });
+
+it('an empty chart says how long a first value takes, unless the chart shows the past', () => {
+  expect(describeEmptyPeriod('pod', true)).toMatch(/The first value of a new metric takes up to two minutes\.$/);
+  expect(describeEmptyPeriod('pod', false)).toBe('No pod has values for this period.');
+});
 
 it('an unknown value is a gap in its layer of a stack, and never zero', () => {
   expect(stackedValues(plotOf({}).lines)).toEqual([

@@ -50,6 +50,12 @@ export function isDerived({ quantile, share }: SeriesResponse): boolean {
   return quantile !== undefined || share !== undefined;
 }
 
+/** Explains a chart without values, for which all members have answered. */
+export function describeEmptyPeriod(noun: string, reachesPresent: boolean): string {
+  const wait = reachesPresent ? ' The first value of a new metric takes up to two minutes.' : '';
+  return `No ${noun} has values for this period.${wait}`;
+}
+
 /**
  * Joins the answers for several quantiles of one line into one answer with a line for each quantile. The last answer gives
  * the steps, because a minute may have ended between two requests.

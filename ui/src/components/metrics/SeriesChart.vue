@@ -10,6 +10,7 @@ import type { PlotBand, PlotTick } from '../../domain/chart-content.ts';
 import { formatQuantity, formatSince } from '../../domain/format.ts';
 import {
   croppedSeries,
+  describeEmptyPeriod,
   describeLastStep,
   emptyPlot,
   isDerived,
@@ -105,7 +106,7 @@ const emptyText = computed(() => {
   if (dated.value === null) return telemetryOnlyText;
   return missing.value.length > 0
     ? 'No values are known for this period.'
-    : `No ${noun.value} has values for this period.`;
+    : describeEmptyPeriod(noun.value, props.timeWindow.endMs === null);
 });
 
 const note = computed(() => {
