@@ -40,6 +40,24 @@ describe.skipIf(browserSkipReason !== '')(`The first screen of five pods${browse
     expect(text.replace('All 5 pods on 1 machine report.', '')).not.toMatch(/\b(?:machine|member|node)s?\b/i);
   });
 
+  it('gives the graph the height of a tall window', async () => {
+    const page = await open();
+    await page.setViewportSize({ width: 1_920, height: 1_080 });
+    await page.getByTestId('graph-legend').getByText('measured delivery').waitFor();
+    const bottom = (): Promise<number> =>
+      page.getByTestId('gossip').evaluate((panel) => panel.getBoundingClientRect().bottom);
+    await expect.poll(bottom, poll).toBeGreaterThan(960);
+    expect(await bottom()).toBeLessThan(1_080);
+  });
+
+  it('says that a click in the graph opens the page of a pod, and verifies the pod there', async () => {
+    const page = await open();
+    await page.getByTestId('graph-verification').getByText('Click a pod to open its page').waitFor();
+    await page.locator('[data-machine=starling-2] a').press('Enter');
+    await page.getByRole('heading', { name: 'starling-2', level: 1 }).waitFor();
+    await page.getByText('Verified', { exact: true }).waitFor();
+  });
+
   it.each([
     ['?page=settings', 'Set a receiver'],
     ['?incident=all', 'What happened'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeUnasked, type DrawnMember, legendOf } from './graph-legend.ts';
+import { describeUnasked, describeVerification, type DrawnMember, legendOf } from './graph-legend.ts';
 import type { Line } from './graph-scene.ts';
 import type { MeshLink } from './mesh.ts';
 import type { Trace } from './spread.ts';
@@ -23,8 +23,9 @@ it('the legend has one entry for each kind of line, tag and symbol in the graph'
   ];
   expect(legendOf({ mesh: { links: [link] }, lines, trace, members }).map(({ name }) => name)).toEqual([
     'arrow',
-    'starts here',
+    'route',
     '+ ms',
+    'starts here',
     'connection',
     'tcp',
     'bad',
@@ -37,6 +38,20 @@ it('the legend has one entry for each kind of line, tag and symbol in the graph'
     'failed',
     'warning',
   ]);
+});
+
+it('the legend names each reason for which a connection uses TCP once', () => {
+  const reasons = ['udp-unanswered', null, 'setting', 'udp-unanswered'] as const;
+  const links = reasons.map((tcpReason) => ({ ...link, tcpReason }));
+  const entries = legendOf({ mesh: { links }, lines: [{ ...line, isTcp: true }], trace: null, members: [] });
+  expect(entries.find(({ name }) => name === 'tcp')?.text).toBe(
+    'TCP instead of QUIC (STARLING_TRANSPORT=tcp at one end; UDP was blocked or slow, and is tried again)',
+  );
+});
+
+it('the legend says whether a click leaves the graph', () => {
+  expect(describeVerification(null, 'pod', true)).toContain('Click a pod to open its page, which verifies');
+  expect(describeVerification(null, 'pod', false)).toContain('Choose a pod to verify its signature.');
 });
 
 it('one member that was not asked hides no connection', () => {

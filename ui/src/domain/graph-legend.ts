@@ -1,4 +1,5 @@
 /** Explains each kind of line, tag and symbol that the graph shows at present, and whether its values are verified. */
+import { tcpReasonTexts } from '@starling/contract';
 import { formatCount } from './format.ts';
 import type { Line, Tag } from './graph-scene.ts';
 import type { Mesh } from './mesh.ts';
@@ -6,7 +7,7 @@ import { type NodeState, stateWords } from './node-state.ts';
 import { slowdownOf, type Trace } from './spread.ts';
 
 export type LegendKey =
-  | { readonly kind: 'line'; readonly name: 'arrow' | 'connection' | 'tcp' | 'bad' | 'band' | 'roof' }
+  | { readonly kind: 'line'; readonly name: 'arrow' | 'route' | 'connection' | 'tcp' | 'bad' | 'band' | 'roof' }
   | { readonly kind: 'tag'; readonly name: Tag }
   | { readonly kind: 'delay'; readonly name: string }
   | { readonly kind: 'state'; readonly name: NodeState }
@@ -51,8 +52,9 @@ function entriesOfTrace({ trace }: LegendFacts): LegendEntry[] {
       name: 'arrow',
       text: `measured delivery${slowdown > 1 ? `, played ${slowdown} times slower` : ''}`,
     },
+    { kind: 'line', name: 'route', text: 'path to the last arrival and into each group, or to where you point' },
+    { kind: 'delay', name: '+ ms', text: 'delay, shown only on a bold path' },
     { kind: 'tag', name: 'starts here', text: tagTexts['starts here'] },
-    { kind: 'delay', name: '+ ms', text: 'got it this much later' },
   ];
 }
 
@@ -61,7 +63,7 @@ function entriesOfLines({ mesh: { links }, lines }: LegendFacts): LegendEntry[] 
   const connections = `${formatCount(links.length)} ${links.length === 1 ? 'connection' : 'connections'}`;
   const entries = [
     { name: 'connection', text: `${connections}, and no central server`, applies: links.length > 0 },
-    { name: 'tcp', text: 'TCP instead of QUIC', applies: has(({ isTcp }) => isTcp) },
+    { name: 'tcp', text: describeTcp(links), applies: has(({ isTcp }) => isTcp) },
     { name: 'bad', text: 'slow or faulty connection', applies: has(({ type }) => type === 'bad') },
     {
       name: 'band',
@@ -70,6 +72,14 @@ function entriesOfLines({ mesh: { links }, lines }: LegendFacts): LegendEntry[] 
     },
   ] as const;
   return entries.flatMap(({ name, text, applies }) => (applies ? { kind: 'line', name, text } : []));
+}
+
+/** A busy computer may answer UDP too late, so a connection can begin on TCP although no firewall blocks UDP. */
+const tcpTexts = { ...tcpReasonTexts, 'udp-unanswered': 'UDP was blocked or slow, and is tried again' };
+
+function describeTcp(links: Mesh['links']): string {
+  const reasons = new Set(links.flatMap(({ tcpReason }) => (tcpReason === null ? [] : tcpTexts[tcpReason])));
+  return `TCP instead of QUIC (${[...reasons].sort().join('; ')})`;
 }
 
 function entriesOfMembers({ members }: LegendFacts): LegendEntry[] {
@@ -91,9 +101,13 @@ export function describeUnasked(unaskedCount: number, noun: string): string {
   return unaskedCount < 2 ? '' : `Connections among ${formatCount(unaskedCount)} of the ${noun}s are not known here.`;
 }
 
-/** @param verifiedName the name of the member whose value the graph takes from its signed records, if there is one */
-export function describeVerification(verifiedName: string | null, noun: string): string {
+/**
+ * @param verifiedName the name of the member whose value the graph takes from its signed records, if there is one
+ * @param opensPage true if a click on a member leaves the graph for that member's page
+ */
+export function describeVerification(verifiedName: string | null, noun: string, opensPage: boolean): string {
+  const action = opensPage ? `Click a ${noun} to open its page, which verifies` : `Choose a ${noun} to verify`;
   return verifiedName === null
-    ? `This browser has not verified these values. Choose a ${noun} to verify its signature.`
+    ? `This browser has not verified these values. ${action} its signature.`
     : `This browser has verified the value of ${verifiedName}, but not the other values.`;
 }

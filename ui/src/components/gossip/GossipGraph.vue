@@ -32,6 +32,8 @@ const props = defineProps<{
   /** The number of running members that have not told their connections. */
   unaskedCount: number;
   selected: string | null;
+  /** True if a click on a member leaves the graph for that member's page. */
+  opensPage: boolean;
 }>();
 const emit = defineEmits<{ select: [id: string] }>();
 const network = useNetwork();
@@ -171,7 +173,7 @@ onBeforeUnmount(() => canvas.value?.destroy());
       >
     </template>
   </div>
-  <GraphLegend v-bind="legend" :unasked-count="unaskedCount" />
+  <GraphLegend v-bind="legend" :unasked-count="unaskedCount" :opens-page="opensPage" />
 </template>
 
 <style scoped>

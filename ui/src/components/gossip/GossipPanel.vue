@@ -23,6 +23,8 @@ const props = defineProps<{
   unaskedCount: number;
   selected?: string | null;
   isFullPage?: boolean;
+  /** Set if other panels follow in the graph's column. The graph of a small network then leaves room for those panels. */
+  sharesColumn?: boolean;
 }>();
 const emit = defineEmits<{ select: [id: string] }>();
 const network = useNetwork();
@@ -43,8 +45,9 @@ const sentenceHeight = computed<number>((before) => Math.max(before ?? 0, senten
 
 const room = computed(() => {
   // The bars, the sentence and the legend share the window with the graph, and on the first screen the headline does too.
-  const spareHeight = viewport.height.value - (props.isFullPage ? 270 : 330);
-  const fitting = Math.min(spareHeight, viewport.width.value, 200 + 64 * count.value, 800);
+  const spareHeight = viewport.height.value - (props.isFullPage ? 290 : 350);
+  const maxHeight = props.sharesColumn ? Math.min(200 + 64 * count.value, 800) : 800;
+  const fitting = Math.min(spareHeight, viewport.width.value, maxHeight);
   // The height changes in steps, because the window of a phone changes its height while the user scrolls.
   const height = Math.max(300, 20 * Math.floor(fitting / 20));
   // A phone folds places sooner, so that the way of a record fits on its screen.
@@ -79,6 +82,7 @@ const room = computed(() => {
           :trace="trace"
           :unasked-count="unaskedCount"
           :selected="selected ?? null"
+          :opens-page="!isFullPage"
           @select="(id) => emit('select', id)"
         />
       </div>

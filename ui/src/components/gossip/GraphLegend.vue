@@ -11,7 +11,7 @@ import StateIcon from '../StateIcon.vue';
 import GraphTag from './GraphTag.vue';
 
 /** `unaskedCount`: the number of running members that have not told their connections. */
-defineProps<{ entries: readonly LegendEntry[]; unaskedCount: number; hasOwnMetrics: boolean }>();
+defineProps<{ entries: readonly LegendEntry[]; unaskedCount: number; hasOwnMetrics: boolean; opensPage: boolean }>();
 const { memberNoun: noun } = useNetwork();
 const proofs = useChosenProof();
 
@@ -19,7 +19,8 @@ const verifiedName = computed(() => {
   const signed = proofs.current()?.signed.value;
   return signed ? printable(signed.node.name) : null;
 });
-const paths: Readonly<Record<string, string>> = { arrow: 'M1 6h21m-5-3l5 3-5 3', roof: 'M5 9l7-6 7 6' };
+const arrow = 'M1 6h21m-5-3l5 3-5 3';
+const paths: Readonly<Record<string, string>> = { arrow, route: arrow, roof: 'M5 9l7-6 7 6' };
 </script>
 
 <template>
@@ -41,7 +42,7 @@ const paths: Readonly<Record<string, string>> = { arrow: 'M1 6h21m-5-3l5 3-5 3',
       <span v-if="hasOwnMetrics">A program shows its own metric.</span>
     </div>
     <p>
-      <span data-testid="graph-verification">{{ describeVerification(verifiedName, noun) }}</span>
+      <span data-testid="graph-verification">{{ describeVerification(verifiedName, noun, opensPage) }}</span>
       {{ describeUnasked(unaskedCount, noun) }}
     </p>
   </div>
@@ -78,7 +79,12 @@ path {
 }
 .arrow {
   stroke: var(--accent);
-  stroke-width: 2;
+  stroke-width: 1.2;
+  opacity: 0.6;
+}
+.route {
+  stroke: var(--accent);
+  stroke-width: 2.2;
 }
 .tcp {
   stroke-dasharray: 5 4;

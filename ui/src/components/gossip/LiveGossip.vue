@@ -7,6 +7,7 @@ import { usePage } from '../../stores/page.ts';
 import { useTrace } from '../../stores/trace.ts';
 import GossipPanel from './GossipPanel.vue';
 
+defineProps<{ sharesColumn?: boolean }>();
 const network = useNetwork();
 const page = usePage();
 const { trace, others, sentence } = useTrace();
@@ -21,6 +22,7 @@ const { mesh, unaskedCount } = useMesh(() => (network.view.value?.nodes.size ?? 
     :mesh="mesh"
     :others="others"
     :unasked-count="unaskedCount"
+    :shares-column="sharesColumn"
     @select="(id) => (page.node = id)"
   />
 </template>

@@ -147,7 +147,7 @@ defineExpose({
       <MachinesPanel v-if="areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <PastUsage v-if="page.pastMs !== null" />
       <DependencyPicture v-if="isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
-      <LiveGossip v-if="isGraphWide" />
+      <LiveGossip v-if="isGraphWide" :shares-column="hasList || map.arrows.length > 0" />
       <ServiceList
         v-if="hasList"
         :rows="rows"
