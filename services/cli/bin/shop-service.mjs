@@ -133,8 +133,8 @@ async function publishNumbers() {
   const library = pathToFileURL(root.resolve('starling-telemetry/network')).href;
   const { startNetwork } = /** @type {typeof import('../../network/src/library/index.ts')} */ (await import(library));
   const network = await startNetwork({ dir: NETWORK_DIR, ephemeral: true, onError: (error) => log(error.message) });
-  network.metric('shop_orders', { type: 'counter', unit: '{order}' }, () => acceptedOrders);
-  network.metric('shop_open_requests', { type: 'gauge', unit: '{request}' }, () => openRequests);
+  network.metric('proxy_orders', { type: 'counter', unit: '{order}' }, () => acceptedOrders);
+  network.metric('proxy_open_requests', { type: 'gauge', unit: '{request}' }, () => openRequests);
   const { Histogram, Registry } = /** @type {typeof import('../src/monitor/demo/shop-packages.entry.ts')} */ (
     root('./services/cli/dist/bundle.cjs').load('shop-packages')
   );

@@ -58,7 +58,7 @@ describe.skipIf(browserSkipReason !== '')(`The demo${browserSkipReason}`, () => 
         demo.output(),
       ).toEqual([title, title]);
 
-      await page.getByTestId('node-row').getByRole('link', { name: 'shop', exact: true }).click();
+      await page.getByTestId('node-row').getByRole('link', { name: 'proxy', exact: true }).click();
       await page.getByRole('img', { name: /^Duration: .* p99 from .* to [\d.]+ s$/ }).waitFor({ timeout: deadlineMs });
       await page.getByRole('img', { name: /^Errors: / }).waitFor();
 

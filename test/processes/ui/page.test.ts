@@ -92,9 +92,9 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForText(
       page,
       'graph-legend',
-      /measured delivery.*\d+ connections, and no central server.*has not verified these values\. Choose a member/s,
+      /measured delivery.*\d+ connections, and no central server.*has not verified these values\. Click a member/s,
     );
-    await waitForText(page, 'trace-sentence', /^A record of (?:node-\d|shop) reaches all members in /);
+    await waitForText(page, 'trace-sentence', /^A record of (?:node-\d|proxy) reaches all members in /);
     await page.locator('[data-arrow="app-1 on node-3 needs database on node-5"]').waitFor({ state: 'attached' });
     await page.keyboard.press('p');
     await waitForText(page, 'node-row', /node-1\s+up \d.*\s[\d.]+%\s+[\d.]+%\s+[\d.]+%/s);
@@ -119,20 +119,20 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.getByText('check:shop').waitFor({ state: 'detached' });
   });
 
-  it('charts the numbers that the shop publishes through the library, and verifies their signature', async () => {
+  it('charts the numbers that the shop’s proxy publishes through the library, and verifies their signature', async () => {
     const page = await open();
-    const label = page.locator('[data-machine=shop]');
+    const label = page.locator('[data-machine=proxy]');
     await label.getByText(/^orders: [\d.]+ \/s$/).waitFor();
-    expect(await row(page, 'shop').locator('.track').count()).toBe(0);
+    expect(await row(page, 'proxy').locator('.track').count()).toBe(0);
     await page.getByRole('link', { name: 'Enlarge' }).click();
     await page.getByRole('button', { name: 'Choose a metric' }).click();
-    await page.getByRole('searchbox', { name: 'Search all values' }).fill('shop open');
-    await page.getByRole('menuitemradio', { name: 'Shop open requests' }).click();
+    await page.getByRole('searchbox', { name: 'Search all values' }).fill('proxy open');
+    await page.getByRole('menuitemradio', { name: 'Proxy open requests' }).click();
     await label.getByRole('link').press('Enter');
     await waitForVerdict(page, 'verified');
     await label.getByText(/^\d+ · /).waitFor();
     await page.getByRole('link', { name: 'Overview' }).first().click();
-    await row(page, 'shop').getByRole('link').press('Enter');
+    await row(page, 'proxy').getByRole('link').press('Enter');
     await waitForVerdict(page, 'verified');
     await page.locator('[data-title*="orders" i]').waitFor();
   });

@@ -14,6 +14,9 @@ import {
   waitUntilListening,
 } from './demo-shop.ts';
 
+/** The name of the reverse proxy as a member. As `shop`, the member would be green beside a service `shop` that is down. */
+const programName = 'proxy';
+
 export class RunningShop {
   readonly paths: ShopPaths;
   services: readonly ShopService[] = [];
@@ -35,8 +38,8 @@ export class RunningShop {
     this.services = await planShop(nodes, port);
     writeFileSync(this.paths.policy, policyOf(this.services));
     await this.#startEditor();
-    const networkDir = this.#cluster.paths.dataOf('shop');
-    await this.#cluster.writeProgramFolder('shop', networkDir);
+    const networkDir = this.#cluster.paths.dataOf(programName);
+    await this.#cluster.writeProgramFolder(programName, networkDir);
     await Promise.all(
       this.services.map(async (service) => {
         rmSync(this.paths.faultOf(service.name), { force: true });
