@@ -27,7 +27,8 @@ export interface MetricSource {
   readonly isLive: boolean;
   /** The series that exist before the first reading, without values. */
   readonly declared: readonly Series[];
-  readonly read: () => Promise<readonly Series[]>;
+  /** Returns no promise for a reader that answers at once, since a sample may call hundreds of readers. */
+  readonly read: () => readonly Series[] | Promise<readonly Series[]>;
 }
 
 /** Returns the present sources. A source keeps its object for as long as the source exists. */
@@ -61,14 +62,17 @@ export function sourceOfReader(
   const error = seriesError(defineSeries(metricName, type, attributes, (_, value) => value, unit));
   if (error !== null) throw new RangeError(error);
   const definition = defineSeries(metricName, type, attributes, mask, unit);
-  const series = { definition, family: { name: metricName, type, unit: definition.unit }, value: undefined };
+  const family = { name: metricName, type, unit: definition.unit };
+  const seriesOf = (value: unknown): Series[] => [
+    { definition, family, value: Number.isNaN(value) ? undefined : checkedValue(value) },
+  ];
   return {
     name: metricName,
     isLive: true,
-    declared: [series],
-    read: async () => {
-      const value = checkedValue(await read());
-      return [{ ...series, value: Number.isNaN(value) ? undefined : value }];
+    declared: seriesOf(undefined),
+    read: () => {
+      const answer = read();
+      return typeof answer === 'number' ? seriesOf(answer) : Promise.resolve(answer).then(seriesOf);
     },
   };
 }

@@ -103,7 +103,7 @@ export class OwnMetrics implements SnapshotSource {
   async readAfresh(): Promise<Record<string, number>> {
     const { clock, scheduler } = this.#options;
     const nowMs = clock.now().monotonicMs;
-    const polls = this.#updatePollers().map((poller) => poller.pollAfresh(nowMs));
+    const polls = this.#updatePollers().flatMap((poller) => poller.pollAfresh(nowMs) ?? []);
     await withDeadline(scheduler, deadlineMs, Promise.all(polls));
     this.#reportReaders();
     return Object.fromEntries(Array.from(this.#wholeSeries(), ([id, { value }]) => [id, value]));
@@ -156,8 +156,9 @@ export class OwnMetrics implements SnapshotSource {
   async #poll(isWanted: (source: MetricSource) => boolean, waitMs: number): Promise<void> {
     const { clock, scheduler } = this.#options;
     const nowMs = clock.now().monotonicMs;
-    const polls = this.#knownPollers().flatMap((poller) => (isWanted(poller.source) ? poller.poll(nowMs) : []));
-    await withDeadline(scheduler, waitMs, Promise.all(polls));
+    const wanted = this.#knownPollers().filter(({ source }) => isWanted(source));
+    const polls = wanted.map((poller) => poller.poll(nowMs)).filter((poll) => poll !== null);
+    if (polls.length > 0) await withDeadline(scheduler, waitMs, Promise.all(polls));
   }
 
   /** Returns the pollers without listing the metrics of the registries again, which only a reading of the registries does. */
@@ -189,8 +190,9 @@ export class OwnMetrics implements SnapshotSource {
   }
 
   #reportReaders(): void {
-    const failed = [...this.#pollers.values()].flatMap(({ source, error }) => (error ? { source, error } : []));
-    this.#report('readers', new Map(failed.map(({ source, error }) => [source.name, error])));
+    const faults: Faults = new Map();
+    for (const { source, error } of this.#pollers.values()) if (error !== null) faults.set(source.name, error);
+    this.#report('readers', faults);
   }
 
   #report(kind: FaultKind, faults: Faults): void {

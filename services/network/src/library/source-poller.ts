@@ -24,35 +24,56 @@ export class SourcePoller {
     return this.#hasAnswered && this.error === null && this.series.every(({ value }) => value !== undefined);
   }
 
-  /** Resolves when a new attempt has ended, or at once if an earlier attempt has not ended. Never rejects. */
-  async poll(nowMs: number): Promise<void> {
+  /**
+   * Calls the reader, unless an earlier attempt has not ended. Returns a promise only if the new attempt has to wait for its
+   * answer. That promise never rejects.
+   */
+  poll(nowMs: number): Promise<void> | null {
     if (this.#attempt !== null) {
-      if (nowMs - this.#attempt.startedAtMs < deadlineMs) return;
-      this.#attempt = null;
-      return this.#fail(`its reader has not answered within ${deadlineMs / 1_000} s`);
+      if (nowMs - this.#attempt.startedAtMs >= deadlineMs)
+        this.#fail(`its reader has not answered within ${deadlineMs / 1_000} s`);
+      return null;
     }
-    const attempt = { startedAtMs: nowMs };
-    this.#attempt = attempt;
     try {
-      const series = await this.source.read();
-      if (this.#attempt !== attempt) return;
-      this.series = series;
-      this.error = null;
-      this.#hasAnswered = true;
+      const answer = this.source.read();
+      if (answer instanceof Promise) return this.#waitFor(answer, nowMs);
+      this.#accept(answer);
     } catch (cause) {
-      if (this.#attempt !== attempt) return;
-      this.#fail(`its reader has failed: ${describeThrown(cause)}`, { cause });
+      this.#failWith(cause);
     }
-    this.#attempt = null;
+    return null;
   }
 
   /** Begins a new attempt even while an earlier attempt runs, and discards the earlier attempt's answer. */
-  pollAfresh(nowMs: number): Promise<void> {
+  pollAfresh(nowMs: number): Promise<void> | null {
     this.#attempt = null;
     return this.poll(nowMs);
   }
 
+  async #waitFor(answer: Promise<readonly Series[]>, nowMs: number): Promise<void> {
+    const attempt = { startedAtMs: nowMs };
+    this.#attempt = attempt;
+    try {
+      const series = await answer;
+      if (this.#attempt === attempt) this.#accept(series);
+    } catch (cause) {
+      if (this.#attempt === attempt) this.#failWith(cause);
+    }
+  }
+
+  #accept(series: readonly Series[]): void {
+    this.#attempt = null;
+    this.series = series;
+    this.error = null;
+    this.#hasAnswered = true;
+  }
+
+  #failWith(cause: unknown): void {
+    this.#fail(`its reader has failed: ${describeThrown(cause)}`, { cause });
+  }
+
   #fail(reason: string, options?: ErrorOptions): void {
+    this.#attempt = null;
     this.error = new Error(`The metric "${this.source.name}" has no value, because ${reason}.`, options);
     this.series = this.series.map((series) => ({ ...series, value: undefined }));
   }
