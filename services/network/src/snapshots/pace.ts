@@ -8,6 +8,8 @@ export const snapshotPace = {
   budgetBytesPerSecond: 32_768,
   /** A smaller snapshot counts as this size, which limits the network to 16 snapshots a second. */
   leastBytes: 2_048,
+  /** The snapshots of one slot share their wake-ups, acknowledgements and announcements. The budget fills it with 160 kB. */
+  slotMs: 5_000,
   /** A snapshot stays valid for this long after the next snapshot is due, which has reached every node by then. */
   overlapMs: 3_000,
   /** The validity of the snapshot of a member that stops. */
@@ -26,11 +28,11 @@ export function snapshotIntervalMs(scrapePaceMs: number | null, sizes: readonly 
 }
 
 /**
- * Returns the time until the next snapshot. The id chooses a phase of the wall clock, so the snapshots of a member are
- * evenly spaced, and the snapshots of all members are spread over the interval.
+ * Returns the time until the next snapshot. The id chooses a slot of the wall clock, so the snapshots of a member are
+ * evenly spaced, and the snapshots of all members are spread over the slots of the interval.
  */
 export function untilNextSnapshotMs(self: NodeId, wallMs: number, intervalMs: number): number {
-  const phaseMs = Number.parseInt(self.slice(0, 8), 16) % intervalMs;
-  const { overlapMs } = snapshotPace;
+  const { overlapMs, slotMs } = snapshotPace;
+  const phaseMs = slotMs * Math.floor((Number.parseInt(self.slice(0, 8), 16) % intervalMs) / slotMs);
   return overlapMs + intervalMs - ((wallMs + overlapMs + intervalMs - phaseMs) % intervalMs);
 }
