@@ -41,7 +41,8 @@ export function formatSeries(answer: SeriesResponse, terminalColumns?: number): 
 }
 
 function describeEmptyChart({ metric: { name, title }, quantile, share }: SeriesResponse): string {
-  if ((quantile ?? share) !== undefined) return `${printable(title)}: there are no events in this period.`;
+  if ((quantile ?? share) !== undefined)
+    return `${printable(title)}: there are no events in this period. The first value of a new metric takes up to two minutes.`;
   return isTimestamp(Date.now() / 1_000, 's', name)
     ? `${printable(name)} is a time. Chart its age as ${printable(name + ageSuffix)}. A rule with "measure: age" can watch it.`
     : `No series of ${printable(name)} has a value in this period.`;
