@@ -62,10 +62,16 @@ const metricIds = new WeakMap<MetricIdentity, string>();
 export function metricId(metric: MetricIdentity): string {
   const known = metricIds.get(metric);
   if (known !== undefined) return known;
-  const pairs = sortedAttributes(metric.attributes).map(([key, value]) => `${key}=${JSON.stringify(value)}`);
-  const id = pairs.length === 0 ? metric.name : `${metric.name}{${pairs.join(',')}}`;
+  const id = metricIdOf(metric.name, metric.attributes);
   metricIds.set(metric, id);
   return id;
+}
+
+/** Returns the `metricId` without remembering it, because short-lived keys of a WeakMap slow the garbage collector. */
+export function metricIdOf(name: string, attributes: MetricDefinition['attributes']): string {
+  const keys = Object.keys(attributes).sort();
+  if (keys.length === 0) return name;
+  return `${name}{${keys.map((key) => `${key}=${JSON.stringify(attributes[key])}`).join(',')}}`;
 }
 
 /** Tells metrics apart that have one id, but not the same unit, type or group. No `metricId` is equal to it. */

@@ -28,7 +28,11 @@ export function selectSeries(
   idsWithCondition: readonly string[],
 ): Selection {
   const fastIds = new Set(fast.map(({ metric }) => metricId(metric)));
-  const all = [...new Map([...fast, ...slow].map((reading) => [metricId(reading.metric), reading])).values()];
+  const all = [
+    ...new Map(
+      candidatesOf([...fast, ...slow], idsWithCondition).map((reading) => [metricId(reading.metric), reading]),
+    ).values(),
+  ];
   const [urgent, others] = partition(all, ({ metric }) => idsWithCondition.includes(metricId(metric)));
   const ordered = [...urgent, ...ranks.flatMap((wanted) => others.filter(({ rank = 'machine' }) => rank === wanted))];
   const counter = { metric: omittedSeries, value: 0 };
@@ -60,9 +64,16 @@ export function selectionKeyOf(
   idsWithCondition: readonly string[],
 ): unknown[] {
   const key: unknown[] = [JSON.stringify([identity, idsWithCondition]), fast.length];
-  for (const { metric, rank, exceedsSample } of [...fast, ...slow])
+  for (const { metric, rank, exceedsSample } of candidatesOf([...fast, ...slow], idsWithCondition))
     key.push(metricId(metric), metric.unit, metric.type, metric.exponent, rank, exceedsSample);
   return key;
+}
+
+/** A series of another rank, such as a bucket, is published only while it has a condition. */
+function candidatesOf(readings: readonly RankedReading[], idsWithCondition: readonly string[]): RankedReading[] {
+  return readings.filter(
+    ({ metric, rank = 'machine' }) => ranks.includes(rank) || idsWithCondition.includes(metricId(metric)),
+  );
 }
 
 /** Keeps as many of the first readings as a descriptor can contain. */

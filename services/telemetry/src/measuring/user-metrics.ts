@@ -8,7 +8,7 @@ import {
   chooseExponent,
   fitsSample,
   type MetricDefinition,
-  metricId,
+  metricIdOf,
   metricsOfSeries,
   unitOfName,
   reservedName,
@@ -58,6 +58,8 @@ const jobMetricPrefix = 'starling_job_';
 const maxWaitingFiles = 2;
 /** Each file that loses metrics is parsed in vain, and is a failure of its own. So many of these files spend the budget. */
 const maxCutFiles = 2;
+/** A large source lets the event loop run after this many series. */
+const seriesPerTurn = 2_000;
 
 interface Source {
   readonly kind: 'directory' | 'file' | 'exporter';
@@ -128,7 +130,7 @@ export function userMetricCollector(
     const current = new Map<string, Series>();
     const reports: SourceReport[] = [];
     for (const source of sources) {
-      const { series, report } = addSource(source, previous.get(source.name) ?? new Map(), round);
+      const { series, report } = await addSource(source, previous.get(source.name) ?? new Map(), round);
       current.set(source.name, series);
       reports.push(report);
       await setImmediate();
@@ -248,15 +250,16 @@ function exporterReader(
   };
 }
 
-function addSource(
+async function addSource(
   source: Source,
   previous: Series,
   round: Round,
-): { readonly series: Series; readonly report: SourceReport } {
+): Promise<{ readonly series: Series; readonly report: SourceReport }> {
   const { name, outcome } = source;
   const { owners, counts } = round;
   const text = outcome.value && withinRest(outcome.value, wholeBudget.series - counts.read);
-  const { series, error } = text === undefined ? { series: new Map() } : readSeries(source, text, previous, round);
+  const { series, error } =
+    text === undefined ? { series: new Map() } : await readSeries(source, text, previous, round);
   const omitted = describeOmitted(text?.omitted ?? []);
   const reason = outcome.reason ?? (omitted === undefined ? (text?.error ?? error) : `${omitted}: ${budgetText}`);
   // While a source has an error, a missing series is unknown and not gone.
@@ -278,18 +281,19 @@ function withinRest(text: MetricsText, series: number): MetricsText {
 }
 
 /** Returns the series of a text, and the error of the first line that gives no value. */
-function readSeries(
+async function readSeries(
   source: Source,
   text: MetricsText,
   previous: Series,
   { wallMs, mask, owners, counts }: Round,
-): { readonly series: Map<string, Measurement>; readonly error?: string | undefined } {
+): Promise<{ readonly series: Map<string, Measurement>; readonly error?: string | undefined }> {
   const { kind, name, parent } = source;
   const series = new Map<string, Measurement>();
   const sources = [{ kind, name }, ...(parent === undefined ? [] : [parent])].map(sourceId);
   const cut = new Set([...text.cut, ...familiesWithoutDate(text)]);
   let firstError: string | undefined;
-  for (const given of newestSamplesOf(text)) {
+  for (const [index, given] of newestSamplesOf(text).entries()) {
+    if (index % seriesPerTurn === seriesPerTurn - 1) await setImmediate();
     const { one, formerAttributes } = labelSeries(given, source, mask);
     const id = idOf(one);
     const original = withTimestampMs(one, text.timestampUnitMs);
@@ -316,21 +320,27 @@ function readSeries(
     owners.set(id, name);
     counts.read += 1;
   }
-  for (const bucket of derivedBucketsOf([...series.values()], sources)) series.set(metricId(bucket.metric), bucket);
+  await addSingleBuckets(series, previous, sources);
   return { series, error: firstError };
 }
 
-/** Returns the single buckets of a source's histograms, from which the charts and the rules compute quantiles. */
-function derivedBucketsOf(measurements: readonly Measurement[], sources: readonly string[]): Measurement[] {
-  const lines = measurements.flatMap(({ original, value }) =>
+/** Adds the single buckets of a source's histograms, from which the charts and the rules compute quantiles. */
+async function addSingleBuckets(
+  series: Map<string, Measurement>,
+  previous: Series,
+  sources: readonly string[],
+): Promise<void> {
+  const lines = [...series.values()].flatMap(({ original, value }) =>
     original?.family.type === 'histogram' && value !== null ? original : [],
   );
-  return singleBucketsOf(metricsOfSeries(lines, unitOfName)).flatMap(({ name, labels, totals }) =>
-    Array.from(totals, ([bucket, value]): Measurement => {
-      const metric = counter(name, '1', rounding.whole, { ...labels, [bucketLabel]: bucket });
-      return { metric, value, sources, rank: 'derived' };
-    }),
-  );
+  for (const { name, labels, totals } of singleBucketsOf(metricsOfSeries(lines, unitOfName)))
+    for (const [bucket, value] of totals) {
+      if (series.size % seriesPerTurn === 0) await setImmediate();
+      const attributes = { ...labels, [bucketLabel]: bucket };
+      const id = metricIdOf(name, attributes);
+      const metric = previous.get(id)?.metric ?? counter(name, '1', rounding.whole, attributes);
+      series.set(id, { metric, value, sources, rank: 'derived' });
+    }
 }
 
 function reportOf({ kind, name, outcome }: Source, reason: string | undefined, seriesCount: number): SourceReport {
@@ -369,7 +379,7 @@ function describeOutdated({ timestampMs }: OriginalSeries, wallMs: number): stri
 const idsBySeries = new WeakMap<PrometheusSeries, string>();
 
 function idOf(series: PrometheusSeries): string {
-  const id = idsBySeries.get(series) ?? metricId({ name: series.name, attributes: series.labels });
+  const id = idsBySeries.get(series) ?? metricIdOf(series.name, series.labels);
   idsBySeries.set(series, id);
   return id;
 }
