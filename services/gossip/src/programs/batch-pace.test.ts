@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.ts';
 import { modeLabel } from '../format/member-mode.ts';
 import { topicChangesKind } from '../format/topics.ts';
+import { BatchPace } from './batch-pace.ts';
 
 /** Returns a program that always has events. Each other sender sends one bundle in each of the program's rounds. */
 function setUp(otherSenders: number) {
@@ -52,4 +53,11 @@ it('a lone sender whose turns come late pauses for 25 ms', () => {
 
 it('a late sender does not pause after a batch that cannot double', () => {
   expect(setUp(15)(15, 8_192)).toBeLessThan(200);
+});
+
+it('a sender keeps most of its pause for a second after its last late turn', () => {
+  const pace = new BatchPace();
+  pace.onTurnUsed(130, 16);
+  for (let turn = 0; turn < 3; turn++) pace.onTimer(15, 0);
+  expect([0, 1_000, 5_000].map((nowMs) => Math.round(pace.pauseMs(nowMs)))).toEqual([400, 283, 20]);
 });

@@ -14,7 +14,8 @@ const maxPunctualDelayMs = 10;
 /** The time for each batch of the network that the budget demands anyway, and the longest such time. */
 const minSpacingMs = 1_000 / limits.programBundlesPerSecond;
 const maxSpacingMs = 25;
-const spacingHalfLifeMs = 500;
+/** With a quicker return to small batches, the members would keep falling behind anew. */
+const spacingHalfLifeMs = 2_000;
 const maxPauseMs = 400;
 
 export class BatchPace {
