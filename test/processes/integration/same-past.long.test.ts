@@ -178,8 +178,8 @@ it(
       webhook.texts.filter((text) => /zone[ -]a (?:is|was)|partly|node-[2-5]/.test(text.split('\n')[0] ?? '')),
     ).toEqual([]);
     const all = (await get<{ incidents: IncidentInfo[] }>(returned, '/v1/incidents'))?.incidents ?? [];
-    const absent = all.filter(({ finding }) => finding.severity === 'critical').map(({ finding }) => finding.name);
-    expect(absent.sort()).toEqual(['node-1', 'node-6']);
+    const critical = all.filter(({ finding }) => finding.severity === 'critical');
+    expect(critical.map(({ finding }) => finding.name).sort(), JSON.stringify(critical)).toEqual(['node-1', 'node-6']);
 
     const momentsOn = async (node: NodeProcess): Promise<unknown[]> => {
       const moments = await Promise.all(
