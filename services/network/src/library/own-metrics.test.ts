@@ -2,7 +2,7 @@ import { descriptorError, flatSeriesOf, metricId } from '@starling/gossip';
 import * as successor from '@prometheus-io/client';
 import { AggregatorRegistry, collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import { setImmediate } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.ts';
 import { labelMaskOf } from './label-mask.ts';
 import { OwnMetrics } from './own-metrics.ts';
@@ -223,4 +223,14 @@ it('a series is defined once, and again only when its labels change', async () =
   lengths.set({ queue: 'print' }, 3);
   expect(await metrics.readAfresh()).toEqual({ 'length{queue="print"}': 3 });
   expect(metrics.measure(identity).values).toEqual([undefined]);
+});
+
+it('a registry is read in a program that has replaced the global Promise, as with Bluebird or zone.js', async () => {
+  const { metrics, errors, snapshot } = openMetrics();
+  const registry = new Registry();
+  new Gauge({ name: 'queue', help: 'Waiting jobs', registers: [registry] }).set(3);
+  metrics.addRegistry(registry);
+  vi.stubGlobal('Promise', class extends Promise<unknown> {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect([await snapshot(), errors]).toEqual([{ values: { queue: 3 }, unread: [] }, []]);
 });

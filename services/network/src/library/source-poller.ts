@@ -36,7 +36,8 @@ export class SourcePoller {
     }
     try {
       const answer = this.source.read();
-      if (answer instanceof Promise) return this.#waitFor(answer, nowMs);
+      // `instanceof Promise` would miss a native promise in a program that has replaced the global `Promise`.
+      if ('then' in answer) return this.#waitFor(answer, nowMs);
       this.#accept(answer);
     } catch (cause) {
       this.#failWith(cause);
