@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { TaskGroup, TimerScheduler, withDeadline } from './scheduler.ts';
 import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.ts';
 
@@ -87,4 +87,16 @@ it('a promise that misses its deadline gives undefined', async () => {
   const results = [new Promise(() => {}), Promise.resolve(7)].map((work) => withDeadline(time.scheduler, 1_000, work));
   await time.advance(1_000);
   expect(await Promise.all(results)).toEqual([undefined, 7]);
+});
+
+it('a group reports a rejection in a program that has replaced the global Promise', async () => {
+  const time = new VirtualTime();
+  const errors: unknown[] = [];
+  vi.stubGlobal('Promise', class extends Promise<unknown> {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  new TaskGroup(time.scheduler, (error) => errors.push(error)).after(1, async () => {
+    throw new Error('failed');
+  });
+  await time.advance(1);
+  await expect.poll(() => errors).toEqual([new Error('failed')]);
 });

@@ -76,7 +76,7 @@ export class TimerScheduler implements Scheduler {
     const run = (): void => {
       try {
         const result = isRunning ? undefined : work();
-        if (!(result instanceof Promise)) return;
+        if (!isPromise(result)) return;
         isRunning = true;
         void result.finally(() => (isRunning = false));
       } finally {
@@ -187,7 +187,7 @@ export class TaskGroup implements Scheduler {
   #attempt(work: () => unknown): unknown {
     try {
       const result = work();
-      return result instanceof Promise ? result.catch(this.#onError) : undefined;
+      return isPromise(result) ? result.catch(this.#onError) : undefined;
     } catch (error) {
       this.#onError(error);
       return undefined;
@@ -210,4 +210,9 @@ export async function withDeadline<Value>(
   } finally {
     deadline?.cancel();
   }
+}
+
+/** `instanceof` would miss a native promise in a program that has replaced the global `Promise`, as zone.js does. */
+function isPromise(value: unknown): value is Promise<unknown> {
+  return typeof (value as Promise<unknown> | null | undefined)?.then === 'function';
 }
