@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { encodeMessage, viewDigestBytes } from '@starling/gossip';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.ts';
-import { snapshotIntervalMs } from '../../../services/network/src/snapshots/pace.ts';
+import { snapshotIntervalMs, snapshotPace } from '../../../services/network/src/snapshots/pace.ts';
 import { cluster } from '../bench-node.mjs';
 import { assignChecks, featureSources, labelsOf, maxVictims, startIncident } from './fleet-records.mjs';
 import { createIdentities, Machine, modelOf } from './machines.mjs';
@@ -90,7 +90,7 @@ const commands = {
     network.pace = paces.scraped;
     publishDue();
   },
-  /** Lets all programs publish their snapshots in turn, at the pace of the present scrapes. */
+  /** Lets all programs publish their snapshots in slots, at the pace of the present scrapes. */
   snapshots() {
     const { snapshotAt } = network.model;
     const { bytes } = snapshotAt(Date.now(), 0);
@@ -107,7 +107,7 @@ const commands = {
         const machine = machines[turns % machines.length];
         spread(machine, machine.sign(Date.now(), snapshotAt(Date.now(), intervalMs).records));
       }
-    }, 20);
+    }, snapshotPace.slotMs);
     return { programs: played.length, adopted: adoptedBy(nodeId, nodeIds, played).length, bytes, intervalMs };
   },
   incident() {
