@@ -1,4 +1,5 @@
 /** Collects the sources of the list of services from the features, and answers `GET /v1/services/status`. */
+import { setImmediate } from 'node:timers/promises';
 import type { MonitorRouteHandlers } from '@starling/monitor/api';
 import { parseSubject } from '../core/causes/subject.ts';
 import { finderViewOf } from '../core/findings/finder.ts';
@@ -21,8 +22,11 @@ export function serviceHandlers(
       // The hosts' lists are limited, so the selection must apply before that limit.
       const machine = nodes.find(({ id }) => id === parseSubject(subject).node);
       const hosts = await listHostServices({ params: {}, query: { name, ...(machine && { node: machine.id }) } });
+      // Among thousands of machines, each list takes up to 100 ms, so the gossip gets a turn between the lists.
       const graph = await getGraph({ params: {}, query: {} });
+      await setImmediate();
       const checks = await listChecks({ params: {}, query: {} });
+      await setImmediate();
       const workloads = await listWorkloads({ params: {}, query: { usage: 'true' } });
       const sources = {
         graph,
