@@ -213,6 +213,6 @@ export async function withDeadline<Value>(
 }
 
 /** `instanceof` would miss a native promise in a program that has replaced the global `Promise`, as zone.js does. */
-function isPromise(value: unknown): value is Promise<unknown> {
+export function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | null | undefined)?.then === 'function';
 }

@@ -3,7 +3,7 @@
  * promise has settled. A full queue drops events and reports a gap, so a slow listener costs bounded memory and delays nobody.
  */
 import { decodeEvents, type EngineEvent, type NodeId } from '@starling/gossip';
-import type { Scheduler } from '@starling/runtime';
+import { isPromise, type Scheduler } from '@starling/runtime';
 import type { Broadcast, Gap, Member, Network } from './api.ts';
 import { type ErrorListener, listenerError } from './error-listener.ts';
 import { copyOf } from './followers.ts';
@@ -99,7 +99,7 @@ class ListenerQueue {
       for (let entry = entries.pop(); entry !== undefined && this.#state !== 'ended'; entry = entries.pop()) {
         try {
           const result = this.#call(entry);
-          if (typeof (result as PromiseLike<unknown> | undefined)?.then === 'function') await this.#watch(result);
+          if (isPromise(result)) await this.#watch(result);
         } catch (error) {
           this.#reporting.onError(listenerError(`"${this.topic}"`, error));
         }

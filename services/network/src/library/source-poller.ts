@@ -1,5 +1,6 @@
 /** Calls one reader of the program, and keeps its newest series. A slow reader is not called while it still runs. */
 import { inspect } from 'node:util';
+import { isPromise } from '@starling/runtime';
 import type { MetricSource, Series } from './metric-sources.ts';
 
 /** A reader counts as hanging after this time, which is also the default timeout of Prometheus. */
@@ -36,8 +37,7 @@ export class SourcePoller {
     }
     try {
       const answer = this.source.read();
-      // `instanceof Promise` would miss a native promise in a program that has replaced the global `Promise`.
-      if ('then' in answer) return this.#waitFor(answer, nowMs);
+      if (isPromise(answer)) return this.#waitFor(answer, nowMs);
       this.#accept(answer);
     } catch (cause) {
       this.#failWith(cause);
