@@ -11,7 +11,7 @@ import {
   schemas,
   type TrustResponse,
 } from '@starling/contract';
-import { metricId } from '@starling/gossip/format';
+import { metricIdOf } from '@starling/gossip/format';
 import { recapSteps, telemetryKinds } from '@starling/telemetry/kinds';
 import { readForeignFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
@@ -115,7 +115,7 @@ function writeHistory(asOf: AsOf, { id, name }: NodeSummary, { history }: Verifi
     stepSeconds: seconds,
     metrics: Object.fromEntries(
       metrics.map(({ name, attributes, unit, type }) => [
-        metricId({ name, attributes }),
+        metricIdOf(name, attributes),
         { name, attributes, type: 'gauge', unit: type === 'counter' ? `${unit}/s` : unit, slow: false },
       ]),
     ),

@@ -1,6 +1,6 @@
 /** Tracks one rule with all its series, including series that have vanished. */
 import { groupBy } from '@starling/contract';
-import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
+import { metricId, metricIdOf, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '@starling/telemetry/machine';
 import type { Reading } from '@starling/telemetry/feature';
 import { Judgement, type JudgementState } from './judgement.ts';
@@ -429,7 +429,7 @@ export class WatchedRule {
     const formerId = this.#idsWith(identity).find((id) => this.metricOf(id)?.name === name);
     const written = writtenLabelsOf(attributes);
     // A condition that was stored before its series was masked has the written labels.
-    return formerId ?? (written && metricId({ name, attributes: { ...attributes, ...written } }));
+    return formerId ?? (written && metricIdOf(name, { ...attributes, ...written }));
   }
 
   /**

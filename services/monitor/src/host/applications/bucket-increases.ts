@@ -1,5 +1,5 @@
 /** Compares two readings of one replica's histograms. */
-import { metricId } from '@starling/gossip';
+import { metricIdOf } from '@starling/gossip';
 import type { SingleBuckets } from '@starling/telemetry/machine';
 
 /** The histograms of one reading, by their names and labels. */
@@ -14,7 +14,7 @@ export interface BucketIncrease extends Pick<SingleBuckets, 'name' | 'labels'> {
 }
 
 export function readingOf(histograms: readonly SingleBuckets[]): Map<string, SingleBuckets> {
-  return new Map(histograms.map((one) => [metricId({ name: one.name, attributes: one.labels }), one]));
+  return new Map(histograms.map((one) => [metricIdOf(one.name, one.labels), one]));
 }
 
 /** @param isNew returns true if a histogram of this name that `previous` lacks had no events at that time */

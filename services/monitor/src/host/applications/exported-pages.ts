@@ -3,7 +3,7 @@
  * Prometheus thus gets the totals as the application wrote them, without a scrape of its own for that application.
  */
 import { labelsOfReplica } from '@starling/contract';
-import { metricId } from '@starling/gossip';
+import { metricIdOf } from '@starling/gossip';
 import { type OriginalSeries, type PrometheusSeries, TextReader } from '@starling/telemetry/machine';
 import { type Labels, toLabels } from '@starling/telemetry/prometheus';
 import { pageLimits } from './replica.ts';
@@ -100,7 +100,7 @@ export class ExportedPages {
     return (line) => {
       const boundLabel = line.detail === undefined ? '' : boundLabels[line.detail];
       const { [boundLabel]: bound, ...others } = line.labels;
-      const key = metricId({ name: line.name, attributes: others });
+      const key = metricIdOf(line.name, others);
       const labels = masked.getOrInsertComputed(key, () => previous?.get(key) ?? define({ ...line, labels: others }));
       return labels === null || bound === undefined ? labels : { ...labels, [boundLabel]: bound };
     };

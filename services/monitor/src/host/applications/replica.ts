@@ -1,5 +1,5 @@
 /** Reads the page of one container or pod, and turns its lines into samples. */
-import { metricId, type MetricDefinition } from '@starling/gossip';
+import { metricIdOf, type MetricDefinition } from '@starling/gossip';
 import { withoutAddresses } from '@starling/runtime/masking';
 import type { Probes } from '../../platform/probes/probes.ts';
 import { type PrometheusSeries, type TextLimits, TextReader, UntypedCounters } from '@starling/telemetry/machine';
@@ -116,7 +116,7 @@ export class Replica {
     const cutMetrics = new Set<string>();
     let flaw: string | undefined;
     for (const line of series) {
-      const key = `${line.type} ${metricId({ name: line.name, attributes: line.labels })}`;
+      const key = `${line.type} ${metricIdOf(line.name, line.labels)}`;
       const metric = known.has(key) ? 'the series appears twice' : (this.#known?.get(key) ?? this.#names.define(line));
       if (!known.has(key)) known.set(key, metric);
       if (typeof metric === 'string') {

@@ -1,5 +1,5 @@
 /** The utilization metrics that get a forecast, and the series `starling.time_left` that belongs to each of them. */
-import { type MetricDefinition, metricId } from '@starling/gossip/format';
+import { type MetricDefinition, metricIdOf } from '@starling/gossip/format';
 
 export interface ShareKind {
   /** Returns the resource's name for the sentence "... will run out", such as `space on /data`. */
@@ -56,5 +56,5 @@ export const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
 /** Returns the id of the series that tells how long a resource will last, or undefined for a metric without a forecast. */
 export function timeLeftIdOf({ name, attributes }: Pick<MetricDefinition, 'name' | 'attributes'>): string | undefined {
   const resource = shareKinds.get(name)?.resource(attributes);
-  return resource === undefined ? undefined : metricId({ name: timeLeftMetric, attributes: { resource } });
+  return resource === undefined ? undefined : metricIdOf(timeLeftMetric, { resource });
 }

@@ -1,6 +1,6 @@
 /** Keeps a year of this node's series in up to ten files. A file is added when the others are full and the disk has room. */
 import { groupBy } from '@starling/contract';
-import { metricId, type Now } from '@starling/gossip';
+import { metricId, metricIdOf, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../feature/block-storage.ts';
 import { isBucket, type MeasurementGaps, noGaps, type RecordedValue } from '../series.ts';
 import { codeOf, FileSet, retryMs } from './file-set.ts';
@@ -341,7 +341,7 @@ export class SeriesStore {
     const same = this.#byKey.get(keyOf(id, unit));
     if (same !== undefined) return same.entry.source === source ? same : (this.#redefine(same, changes) ?? same);
     const former = formerAttributes
-      ?.map((attributes) => this.#byKey.get(keyOf(metricId({ name: metric.name, attributes }), unit)))
+      ?.map((attributes) => this.#byKey.get(keyOf(metricIdOf(metric.name, attributes), unit)))
       .find((series) => series?.entry.source === source);
     return former && this.#redefine(former, changes);
   }
