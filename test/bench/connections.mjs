@@ -1,5 +1,5 @@
 /**
- * Whether 10,000 QUIC connections that come and go leave memory behind, including the memory of the native library. Both
+ * Whether 24,000 QUIC connections that come and go leave memory behind, including the memory of the native library. Both
  * ends of each connection are in one new process, which has the V8 settings of a node and forces no collection.
  */
 import { fork } from 'node:child_process';
@@ -16,7 +16,8 @@ const readingCount = 10;
 if (process.argv[1] === import.meta.filename) process.send(await churn(Number(process.argv[2])), () => process.exit());
 
 export async function measure({ quick }) {
-  const count = quick ? 20 : 10_000;
+  // The memory takes up to 6,000 connections to reach its level, and that rise must lie in the first half.
+  const count = quick ? 20 : 24_000;
   const env = { ...process.env, MALLOC_ARENA_MAX: '1' };
   const child = fork(import.meta.filename, [String(count)], { env, execArgv: ['--max-semi-space-size=4'] });
   const [readings] = await Promise.race([once(child, 'message'), once(child, 'close')]);
